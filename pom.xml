@@ -126,6 +126,11 @@
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.standby</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.data</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.proxy</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.restore</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.supervisor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.gossip</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.crypto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.snapshot</artifactId><version>${project.version}</version></dependency>

@@ -25,6 +25,11 @@
     <module>e2d.core</module>
     <module>e2d.standby</module>
     <module>e2d.etcd</module>
+    <module>e2d.etcd.client</module>
+    <module>e2d.etcd.data</module>
+    <module>e2d.etcd.proxy</module>
+    <module>e2d.etcd.restore</module>
+    <module>e2d.etcd.supervisor</module>
     <module>e2d.gossip</module>
     <module>e2d.crypto</module>
     <module>e2d.snapshot</module>

@@ -38,6 +38,11 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.standby</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.client</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.data</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.proxy</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.restore</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.supervisor</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.gossip</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.crypto</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.config</artifactId></dependency>

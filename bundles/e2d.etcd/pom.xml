@@ -10,44 +10,15 @@
   </parent>
   <artifactId>e2d.etcd</artifactId>
   <name>e2d.etcd</name>
-  <description>Supervises the etcd process, reads its data directory, talks to its cluster</description>
-
-  <properties>
-    <e2d.test.forks>1.5C</e2d.test.forks>
-    <e2d.test.options>${e2d.test.longOptions}</e2d.test.options>
-  </properties>
+  <description>Chooses the etcd program, its flags and its TLS files for the other bundles e2d.etcd.*</description>
 
   <dependencies>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.data</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
-    <!-- Of scope runtime there, so bnd would not see what it is to embed. -->
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId></dependency>
-    <dependency><groupId>io.perfmark</groupId><artifactId>perfmark-api</artifactId><version>0.27.0</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <environmentVariables>
-            <!-- What must not reach etcd; a test looks for it there. No flag of etcd is called so. -->
-            <E2D_TEST_SECRET>secret</E2D_TEST_SECRET>
-            <ETCD_E2D_TEST>stranger</ETCD_E2D_TEST>
-          </environmentVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

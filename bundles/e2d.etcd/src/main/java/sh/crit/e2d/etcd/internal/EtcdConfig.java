@@ -5,7 +5,10 @@ import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 /** Configuration of the local etcd. A value that is not set is the empty string. */
-@ObjectClassDefinition(name = "etcd", description = "The local etcd process")
+@ObjectClassDefinition(
+    pid = "sh.crit.e2d.etcd",
+    name = "etcd",
+    description = "The local etcd process")
 public @interface EtcdConfig {
   @AttributeDefinition(description = "the node's data directory, absolute")
   String dataDir() default "";

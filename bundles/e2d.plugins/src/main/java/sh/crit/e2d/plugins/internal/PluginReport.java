@@ -98,15 +98,17 @@ final class PluginReport {
 
   private PluginView view(Bundle bundle) {
     boolean runs = bundle.getState() == Bundle.ACTIVE || bundle.getState() == Bundle.STARTING;
+    boolean unneeded = shipped.awaitsDemand(bundle);
+    String idle = unneeded ? "" : "has not been started yet";
     return new PluginView(
         bundle.getSymbolicName(),
         bundle.getVersion().toString(),
         "",
         provides(bundle),
-        runs ? State.ACTIVE : State.WAITING,
+        runs || unneeded ? State.ACTIVE : State.WAITING,
         "",
         "",
-        runs ? unsatisfied.of(bundle).orElse("") : "has not been started yet");
+        runs ? unsatisfied.of(bundle).orElse("") : idle);
   }
 
   private static List<String> provides(Bundle bundle) {

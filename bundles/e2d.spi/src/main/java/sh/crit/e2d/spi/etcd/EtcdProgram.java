@@ -185,6 +185,6 @@ public interface EtcdProgram {
         ErrorCode.PRECONDITION_FAILED,
         "etcd.defragment",
         "",
-        "the bundle that runs etcd cannot defragment it; update e2d.etcd");
+        "the bundle that runs etcd cannot defragment it; update e2d.etcd.supervisor");
   }
 }

@@ -35,6 +35,11 @@ class HotSwapIT {
           "e2d.crypto",
           "e2d.config",
           "e2d.etcd",
+          "e2d.etcd.data",
+          "e2d.etcd.client",
+          "e2d.etcd.proxy",
+          "e2d.etcd.restore",
+          "e2d.etcd.supervisor",
           "e2d.brain",
           "e2d.standby",
           "e2d.core");

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The allowed imports between bundles. A bundle that is missing in the table breaks the rule, so
@@ -40,7 +42,13 @@ final class LayerTable {
               Map.entry("contracts", PROVIDER),
               Map.entry("client", Set.of("common")),
               Map.entry("commands", PROVIDER),
-              Map.entry("etcd", PROVIDER_WITH_CLIENT),
+              Map.entry("etcd.data", PROVIDER),
+              Map.entry("etcd", above("etcd.data")),
+              Map.entry("etcd.client", above("etcd.data", "etcd")),
+              Map.entry("etcd.proxy", above("etcd")),
+              Map.entry("etcd.restore", above("etcd.data", "etcd", "etcd.client")),
+              Map.entry(
+                  "etcd.supervisor", above("etcd.data", "etcd", "etcd.proxy", "etcd.restore")),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
               Map.entry("snapshot", PROVIDER),
@@ -69,11 +77,12 @@ final class LayerTable {
       List.of("java.", "javax.net.", "javax.security.", "org.osgi.annotation.");
 
   /**
-   * The bundles that use etcd's protocol. There are two: db is also a library that users have
-   * without the appliance, so it can neither import e2d.etcd nor embed its classes. What both need
-   * is in client.
+   * The bundles that use etcd's protocol. Two of them embed its libraries, etcd.client and db: db
+   * is also a library that users have without the appliance, so it can neither import
+   * e2d.etcd.client nor embed its classes. What both need is in client.
    */
-  private static final Set<String> SPEAK_TO_ETCD = Set.of("client", "etcd", "db");
+  private static final Set<String> SPEAK_TO_ETCD =
+      Set.of("client", "etcd.client", "etcd.proxy", "etcd.restore", "db");
 
   /** Libraries that are embedded in the named bundles; no other bundle may compile against them. */
   private static final Map<String, Set<String>> HOMES_OF_LIBRARY =
@@ -86,9 +95,9 @@ final class LayerTable {
               "io.netty.",
               SPEAK_TO_ETCD,
               "com.google.protobuf.",
-              SPEAK_TO_ETCD,
+              Set.of("client", "etcd.data", "etcd.client", "etcd.proxy", "etcd.restore", "db"),
               "io.vertx.",
-              Set.of("etcd"),
+              Set.of("etcd.client"),
               "com.fasterxml.jackson.",
               Set.of("db"),
               "org.jgroups.",
@@ -101,6 +110,11 @@ final class LayerTable {
               Set.of("snapshot")));
 
   private LayerTable() {}
+
+  private static Set<String> above(String... bundles) {
+    return Stream.concat(PROVIDER_WITH_CLIENT.stream(), Stream.of(bundles))
+        .collect(Collectors.toSet());
+  }
 
   static ArchRule layers() {
     return classes()

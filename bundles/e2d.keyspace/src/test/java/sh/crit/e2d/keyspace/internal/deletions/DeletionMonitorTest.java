@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.keyspace.internal.follow.RecordFollower;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
 
 /** The past of a member without backups, for tests of other packages. */
 public final class MemberPast implements Past {

@@ -31,7 +31,7 @@ import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.api.service.UsageView.BusyKey;
 import sh.crit.e2d.api.service.UsageView.LargeKey;
 import sh.crit.e2d.api.service.UsageView.Share;
-import sh.crit.e2d.etcd.internal.data.RecordReader;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.keyspace.internal.follow.RecordFollower;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.KeyRecord;

@@ -3,6 +3,7 @@ package sh.crit.e2d.launcher.internal.framework;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.commands.CommandCatalog;
@@ -25,7 +26,12 @@ public record ApplianceLayout(Path home, Path plugins) {
     this(home, home.resolve("plugins"));
   }
 
-  /** The OSGi feature files. */
+  /** The feature file of a mode. */
+  public Path feature(Mode mode) {
+    return features().resolve("modes").resolve(mode.name().toLowerCase(Locale.ROOT) + ".json");
+  }
+
+  /** The OSGi feature files that all modes share, with those that users have added. */
   public Path features() {
     return home.resolve("features");
   }

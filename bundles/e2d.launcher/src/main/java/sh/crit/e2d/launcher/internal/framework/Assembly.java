@@ -17,6 +17,14 @@ public record Assembly(
     configurations = Map.copyOf(configurations);
   }
 
+  /** The names of the bundles that start only when they are needed. */
+  public List<String> onDemand() {
+    return bundles.stream()
+        .filter(entry -> !entry.onDemand().isEmpty())
+        .map(BundleEntry::name)
+        .toList();
+  }
+
   /** The bundles that start later, or those that do not. */
   List<BundleEntry> bundles(boolean later) {
     return bundles.stream().filter(entry -> entry.later() == later).toList();

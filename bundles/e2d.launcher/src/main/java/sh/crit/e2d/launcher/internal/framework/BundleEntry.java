@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.framework;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A bundle to install.
@@ -11,13 +12,21 @@ import java.nio.file.Path;
  * @param optional whether the appliance continues without it if it does not start
  * @param library whether it only provides classes and is never started
  * @param later whether it starts only after the node's etcd had time to start
+ * @param onDemand the needs for which it is started; empty if it always starts
  */
 public record BundleEntry(
-    String name, Path jar, int startOrder, boolean optional, boolean library, boolean later) {
+    String name,
+    Path jar,
+    int startOrder,
+    boolean optional,
+    boolean library,
+    boolean later,
+    List<String> onDemand) {
   /** The start order if a feature has none. */
   public static final int DEFAULT_ORDER = 50;
 
   public BundleEntry {
+    onDemand = List.copyOf(onDemand);
     if (startOrder < 1) {
       throw new IllegalArgumentException(name + ": start-order must be at least 1");
     }

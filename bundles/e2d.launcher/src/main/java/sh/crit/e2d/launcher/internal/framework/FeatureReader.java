@@ -20,20 +20,21 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Reads the OSGi feature files of an appliance. It uses four keys of a bundle's metadata: {@code
+ * Reads the OSGi feature files of an appliance. It uses five keys of a bundle's metadata: {@code
  * start-order} (a number), {@code optional} (true: the node serves without it), {@code library}
  * (true: it is never started) and {@code later} (true: it starts after etcd; {@code
  * without-ca-key}: only if the configuration has no {@code caKey}, so that nothing before etcd
  * needs protection; {@code without-plugins}: only if there is no plugin; {@code
  * unless-backups-needed}: unless etcd may have to wait for the store; {@code
  * unless-discovery-NAME}: unless {@code discovery.type} is that name, or begins with it and a
- * slash).
+ * slash). The fifth is {@code on-demand}, which {@link PluginLoader} describes.
  */
 public final class FeatureReader {
   private static final String START_ORDER = "start-order";
   private static final String OPTIONAL = "optional";
   private static final String LIBRARY = "library";
   private static final String LATER = "later";
+  private static final String ON_DEMAND = "on-demand";
   private static final String WITHOUT_CA_KEY = "without-ca-key";
   private static final String WITHOUT_PLUGINS = "without-plugins";
   private static final String UNLESS_BACKUPS = "unless-backups-needed";
@@ -77,14 +78,16 @@ public final class FeatureReader {
   }
 
   /**
-   * Everything to install.
+   * Everything to install: the shared features, and that of the mode.
    *
    * @throws E2dException if a feature file or one of its bundles cannot be read
    */
-  public Assembly read() throws E2dException {
+  public Assembly read(Mode mode) throws E2dException {
     Map<String, BundleEntry> bundles = new LinkedHashMap<>();
     Map<String, Map<String, Object>> configurations = new LinkedHashMap<>();
-    for (Path file : list(layout.features(), "*.json")) {
+    List<Path> files = new ArrayList<>(list(layout.features(), "*.json"));
+    files.add(layout.feature(mode));
+    for (Path file : files) {
       Feature feature = parse(file);
       for (FeatureBundle bundle : feature.getBundles()) {
         BundleEntry entry = entry(file, bundle);
@@ -124,7 +127,8 @@ public final class FeatureReader {
         number.intValue(),
         flag(bundle, OPTIONAL),
         flag(bundle, LIBRARY),
-        isLater(text(bundle, LATER)));
+        isLater(text(bundle, LATER)),
+        AvailablePlugin.entries(bundle.getMetadata().getOrDefault(ON_DEMAND, "").toString()));
   }
 
   private boolean isLater(String when) {

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -39,7 +39,7 @@ public final class FrameworkHost {
 
   private final Framework framework;
   private final PluginLoader available;
-  private final Map<String, Long> installedAt = new HashMap<>();
+  private final Map<String, Long> installedAt = new ConcurrentHashMap<>();
 
   /**
    * Starts nothing yet.
@@ -84,15 +84,10 @@ public final class FrameworkHost {
       // Plugins may import from bundles that start later, and replace them.
       install(assembly.bundles(true));
     }
-    framework.adapt(FrameworkWiring.class).resolveBundles(installed.values());
+    resolve(installed);
     boolean configured = assembly.configurations().isEmpty();
-    boolean attached = false;
     for (Map.Entry<BundleEntry, Bundle> each : installed.entrySet()) {
-      if (!attached && each.getKey().startOrder() >= DISCOVERY_ORDER) {
-        attached = true;
-        available.attach(framework.getBundleContext());
-      }
-      startBundle(each.getKey(), each.getValue());
+      startIfNeeded(each.getKey(), each.getValue());
       configured = configured || configure(assembly.configurations());
     }
     if (!configured) {
@@ -108,9 +103,9 @@ public final class FrameworkHost {
   public void startLater(Assembly assembly) throws E2dException {
     // The framework finds an installed bundle by its location.
     Map<BundleEntry, Bundle> installed = install(assembly.bundles(true));
-    framework.adapt(FrameworkWiring.class).resolveBundles(installed.values());
+    resolve(installed);
     for (Map.Entry<BundleEntry, Bundle> each : installed.entrySet()) {
-      startBundle(each.getKey(), each.getValue());
+      startIfNeeded(each.getKey(), each.getValue());
     }
   }
 
@@ -127,6 +122,24 @@ public final class FrameworkHost {
       }
     }
     return installed;
+  }
+
+  /** All at once, which is quicker. One that may never be needed is resolved when it starts. */
+  private void resolve(Map<BundleEntry, Bundle> installed) {
+    Map<BundleEntry, Bundle> needed = new LinkedHashMap<>(installed);
+    needed.keySet().removeIf(entry -> !entry.onDemand().isEmpty());
+    framework.adapt(FrameworkWiring.class).resolveBundles(needed.values());
+  }
+
+  private void startIfNeeded(BundleEntry entry, Bundle bundle) throws E2dException {
+    if (entry.startOrder() >= DISCOVERY_ORDER || !entry.onDemand().isEmpty()) {
+      available.attach(framework.getBundleContext());
+    }
+    if (entry.onDemand().isEmpty()) {
+      startBundle(entry, bundle);
+    } else {
+      available.add(new OnDemandBundle(entry.onDemand(), bundle, () -> startBundle(entry, bundle)));
+    }
   }
 
   private void startBundle(BundleEntry entry, Bundle bundle) throws E2dException {

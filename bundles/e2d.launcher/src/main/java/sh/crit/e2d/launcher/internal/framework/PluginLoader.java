@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.framework;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,14 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
@@ -36,14 +41,23 @@ import sh.crit.e2d.spi.storage.Store;
  * discovery types, or when a store is opened with one of its URLs. For that it stands in for their
  * storage providers. What an installed bundle provides is never loaded.
  *
+ * <p>Starts an {@link OnDemandBundle} in the same way. The key {@code on-demand} of its feature
+ * lists its needs, separated by commas: {@code discovery:NAME} (the type is that name, or begins
+ * with it and a slash), {@code storage:SCHEME} (as in {@link StorageOffers}), {@code pid:PID}
+ * (Config Admin has this configuration) and {@code service:INTERFACE} (somebody calls this service
+ * of api or spi).
+ *
  * <p>Safe for several threads.
  */
 public final class PluginLoader implements StorageProvider, ConfigurationListener {
   private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
   private static final String CORE = "sh.crit.e2d.core";
+  private static final String STORAGE = "storage:";
 
   private final List<AvailablePlugin> plugins;
   private final Map<AvailablePlugin, Bundle> loaded = new ConcurrentHashMap<>();
+  private final List<OnDemandBundle> bundles = new CopyOnWriteArrayList<>();
+  private ServiceRegistration<StorageProvider> storage;
   private volatile String discoveryType;
   private volatile BundleContext context;
 
@@ -70,17 +84,13 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     return all;
   }
 
-  /** Loads the configured discovery and registers the services. */
+  /** Loads the configured discovery and registers the services, unless that has been done. */
   void attach(BundleContext framework) {
-    context = framework;
-    List<String> schemes = new ArrayList<>();
-    for (String entry : offers(BundleOffers.STORAGE_SCHEMES)) {
-      schemes.add(entry.split(":", 2)[0]);
+    if (context != null) {
+      return;
     }
-    framework.registerService(
-        StorageProvider.class,
-        this,
-        FrameworkUtil.asDictionary(Map.of(SCHEMES_PROPERTY, schemes.toArray(new String[0]))));
+    context = framework;
+    storage = framework.registerService(StorageProvider.class, this, schemes());
     framework.registerService(ConfigurationListener.class, this, null);
     framework.addBundleListener(
         event -> {
@@ -92,21 +102,85 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     loadDiscovery();
   }
 
-  @Override
-  public void configurationEvent(ConfigurationEvent event) {
-    if (!CORE.equals(event.getPid()) || event.getType() != ConfigurationEvent.CM_UPDATED) {
+  private Dictionary<String, Object> schemes() {
+    List<String> entries = offers(BundleOffers.STORAGE_SCHEMES);
+    bundles.forEach(bundle -> entries.addAll(bundle.needs(STORAGE)));
+    entries.replaceAll(entry -> entry.split(":", 2)[0]);
+    return FrameworkUtil.asDictionary(Map.of(SCHEMES_PROPERTY, entries.toArray(new String[0])));
+  }
+
+  /** Starts a bundle now if the configuration needs it, and otherwise stands in for it. */
+  void add(OnDemandBundle bundle) throws E2dException {
+    bundles.add(bundle);
+    if (isConfigured(bundle)) {
+      bundle.load();
       return;
     }
+    if (!bundle.needs(STORAGE).isEmpty()) {
+      storage.setProperties(schemes());
+    }
+    for (String name : bundle.needs("service:")) {
+      standIn(name, bundle);
+    }
+  }
+
+  private void standIn(String service, OnDemandBundle bundle) {
     try {
-      ConfigurationAdmin admin = context.getService(event.getReference());
-      Dictionary<String, Object> core =
-          admin == null ? null : admin.getConfiguration(CORE, "?").getProperties();
-      if (core != null) {
-        discoveryType = String.valueOf(core.get("discoveryType"));
-        loadDiscovery();
+      Class<?> type = Class.forName(service);
+      Object proxy =
+          Proxy.newProxyInstance(
+              type.getClassLoader(),
+              new Class<?>[] {type},
+              (self, method, arguments) ->
+                  method.getDeclaringClass() == Object.class
+                      ? method.invoke(bundle, arguments)
+                      : bundle.call(method, arguments));
+      context.registerService(
+          service, proxy, FrameworkUtil.asDictionary(Map.of(Constants.SERVICE_RANKING, -1)));
+    } catch (ClassNotFoundException e) {
+      LOG.error("a feature names the service {}, which is not one of e2d", service);
+    }
+  }
+
+  private boolean isConfigured(OnDemandBundle bundle) {
+    return bundle.needs("discovery:").contains(discoveryType.split("/", 2)[0])
+        || bundle.needs("pid:").stream().anyMatch(pid -> configuration(pid).isPresent());
+  }
+
+  private Optional<Dictionary<String, Object>> configuration(String pid) {
+    ServiceReference<ConfigurationAdmin> admin =
+        context.getServiceReference(ConfigurationAdmin.class);
+    try {
+      return Optional.ofNullable(
+              admin == null
+                  ? null
+                  : context.getService(admin).listConfigurations("(service.pid=" + pid + ")"))
+          .map(found -> found[0].getProperties());
+    } catch (IOException | InvalidSyntaxException e) {
+      LOG.warn("cannot read the configuration {}: {}", pid, e.toString());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void configurationEvent(ConfigurationEvent event) {
+    if (event.getType() != ConfigurationEvent.CM_UPDATED) {
+      return;
+    }
+    boolean core = CORE.equals(event.getPid());
+    if (core) {
+      configuration(CORE)
+          .ifPresent(now -> discoveryType = String.valueOf(now.get("discoveryType")));
+      loadDiscovery();
+    }
+    for (OnDemandBundle bundle : bundles) {
+      try {
+        if (bundle.needs("pid:").contains(event.getPid()) || (core && isConfigured(bundle))) {
+          bundle.load();
+        }
+      } catch (E2dException e) {
+        LOG.error(e.getMessage(), e);
       }
-    } catch (IOException e) {
-      LOG.warn("cannot read the configured discovery type: {}", e.toString());
     }
   }
 
@@ -127,7 +201,19 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
 
   @Override
   public boolean accepts(String url) {
-    return storage(url).isPresent();
+    return bundle(url).isPresent() || storage(url).isPresent();
+  }
+
+  private Optional<OnDemandBundle> bundle(String url) {
+    return bundles.stream()
+        .filter(each -> StorageOffers.serve(each.needs(STORAGE), url))
+        .findFirst();
+  }
+
+  static List<ServiceReference<?>> services(Bundle bundle) {
+    ServiceReference<?>[] all =
+        bundle.getState() == Bundle.UNINSTALLED ? null : bundle.getRegisteredServices();
+    return all == null ? List.of() : List.of(all);
   }
 
   private Optional<AvailablePlugin> storage(String url) {
@@ -136,10 +222,13 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
 
   @Override
   public Store open(String url) throws E2dException {
+    Optional<OnDemandBundle> own = bundle(url);
     Optional<AvailablePlugin> plugin = storage(url);
-    ServiceReference<?>[] services =
-        plugin.isPresent() ? load(plugin.get()).getRegisteredServices() : null;
-    for (ServiceReference<?> each : services == null ? new ServiceReference<?>[0] : services) {
+    List<ServiceReference<?>> services = List.of();
+    if (own.isPresent() || plugin.isPresent()) {
+      services = services(own.isPresent() ? own.get().load() : load(plugin.get()));
+    }
+    for (ServiceReference<?> each : services) {
       if (each.getProperty(SCHEMES_PROPERTY) != null
           && context.getService(each) instanceof StorageProvider provider
           && provider.accepts(url)) {

@@ -16,6 +16,7 @@ import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.Mode;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
 import sh.crit.e2d.spi.notice.NodeLog;
 import sh.crit.e2d.spi.notice.RecentLog;
@@ -60,20 +61,22 @@ public final class NodeRun {
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
-      Assembly assembly =
-          new FeatureReader(layout, node.caKey(), node.needsBackups(), node.discoveryType()).read();
+      Mode mode = node.configuration().isCompanion() ? Mode.COMPANION : Mode.NODE;
+      Assembly assembly = features(node).read(mode);
       FrameworkHost host =
           new FrameworkHost(
-              files.cache(), properties(files, choice), available(layout, node.discoveryType()));
-      OrderlyStop stop =
-          new OrderlyStop(host, new OrphanedEtcd(files), !node.configuration().isCompanion());
+              files.cache(),
+              properties(files, choice, assembly),
+              available(layout, node.discoveryType()));
+      OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files), mode == Mode.NODE);
       Signals.register("TERM", () -> stop.request("SIGTERM"));
       Signals.register("INT", () -> stop.request("SIGINT"));
       Signals.register("USR1", () -> stop.detach("SIGUSR1"));
       // The end of a login session must not stop a node.
       Signals.register("HUP", () -> LOG.info("SIGHUP is ignored"));
 
-      start(host, assembly, stop, headStart(node));
+      Duration most = mode == Mode.NODE ? HEAD_START : Duration.ZERO;
+      start(host, assembly, stop, new EtcdHeadStart(files, node.plainClient(), most));
       // A signal that arrived before the framework existed has stopped nothing.
       if (stop.ending()) {
         host.stop();
@@ -95,10 +98,8 @@ public final class NodeRun {
     }
   }
 
-  /** A companion starts no etcd. */
-  private static EtcdHeadStart headStart(ConfigurationChecker.Checked node) {
-    Duration most = node.configuration().isCompanion() ? Duration.ZERO : HEAD_START;
-    return new EtcdHeadStart(node.files(), node.plainClient(), most);
+  private FeatureReader features(ConfigurationChecker.Checked node) {
+    return new FeatureReader(layout, node.caKey(), node.needsBackups(), node.discoveryType());
   }
 
   /** A damaged index must not keep a node with data from serving. */
@@ -144,8 +145,10 @@ public final class NodeRun {
     }
   }
 
-  private Map<String, String> properties(NodeFiles files, ConfigurationChoice choice) {
+  private Map<String, String> properties(
+      NodeFiles files, ConfigurationChoice choice, Assembly assembly) {
     Map<String, String> properties = properties(layout, files, version);
+    properties.put("e2d.available.bundles", String.join(",", assembly.onDemand()));
     choice.file().ifPresent(file -> properties.put("e2d.config.file", file.toString()));
     choice.text().ifPresent(text -> properties.put("e2d.config.text", text));
     return properties;

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -15,9 +14,9 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
-import sh.crit.e2d.launcher.internal.framework.BundleEntry;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.Mode;
 
 /**
  * Runs the bundles that read files and stores for one command, in the command's own process. They
@@ -25,11 +24,6 @@ import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
  * node for it, and a plugin for a store works here too.
  */
 public final class StandaloneRun implements AutoCloseable {
-
-  /** They belong to a node, and would only delay the start. */
-  private static final Pattern OF_NODE =
-      Pattern.compile(
-          "e2d\\.(config|brain|core|gossip|standby|vitals|web|report|recoverybundle|db\\..*|discovery\\..*)");
 
   private static final Duration START = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(10);
@@ -73,15 +67,8 @@ public final class StandaloneRun implements AutoCloseable {
   public void start(
       Map<String, Map<String, Object>> configurations, String component, String version)
       throws E2dException {
-    Assembly all = new FeatureReader(layout, true, true, "static").read();
-    Assembly assembly =
-        new Assembly(
-            all.bundles().stream()
-                .filter(entry -> !OF_NODE.matcher(entry.name()).matches())
-                .map(StandaloneRun::quiet)
-                .toList(),
-            configurations,
-            all.plugins());
+    Assembly all = new FeatureReader(layout, true, true, "static").read(Mode.STANDALONE);
+    Assembly assembly = new Assembly(all.bundles(), configurations, all.plugins());
     Map<String, String> properties = NodeRun.properties(layout, files, version);
     FrameworkHost framework =
         new FrameworkHost(files.cache(), properties, NodeRun.available(layout, "static"));
@@ -101,15 +88,6 @@ public final class StandaloneRun implements AutoCloseable {
       }
       LockSupport.parkNanos(POLL.toNanos());
     }
-  }
-
-  /**
-   * Plugins may import from Event Admin, but it prints a warning if it is stopped while it works.
-   */
-  private static BundleEntry quiet(BundleEntry entry) {
-    boolean library = entry.library() || entry.name().endsWith(".eventadmin");
-    return new BundleEntry(
-        entry.name(), entry.jar(), entry.startOrder(), entry.optional(), library, entry.later());
   }
 
   @Override

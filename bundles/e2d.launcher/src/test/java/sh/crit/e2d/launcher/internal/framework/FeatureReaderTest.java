@@ -22,7 +22,7 @@ class FeatureReaderTest {
   @BeforeEach
   void unpack() throws IOException {
     layout = new ApplianceLayout(home);
-    Files.createDirectories(layout.features());
+    TestAppliance.emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(home.resolve("bundles"));
   }
@@ -32,6 +32,24 @@ class FeatureReaderTest {
     feature("b.json", "{'id':'g:late:1','start-order':9}, {'id':'g:early:1','start-order':2}");
     feature("a.json", "{'id':'g:unordered:1'}, {'id':'g:middle:1','start-order':9}");
     assertEquals(List.of("early", "middle", "late", "unordered"), names(read()));
+  }
+
+  @Test
+  void aModeHasItsOwnBundlesAndThoseOfEveryOtherFile() throws Exception {
+    feature("added.json", "{'id':'g:added:1'}");
+    feature("modes/node.json", "{'id':'g:gossip:1'}");
+    feature("modes/companion.json", "{'id':'g:watcher:1'}");
+    FeatureReader reader = new FeatureReader(layout, true, false, "static");
+    assertEquals(List.of("added", "gossip"), names(reader.read(Mode.NODE)));
+    assertEquals(List.of("added", "watcher"), names(reader.read(Mode.COMPANION)));
+    assertEquals(List.of("added"), names(reader.read(Mode.STANDALONE)));
+  }
+
+  @Test
+  void readsTheNeedsOfABundleOnDemand() throws Exception {
+    feature("a.json", "{'id':'g:s3:1','on-demand':'storage:s3, pid:a.b'}, {'id':'g:always:1'}");
+    assertEquals(List.of("storage:s3", "pid:a.b"), read().bundles().get(0).onDemand());
+    assertEquals(List.of("s3"), read().onDemand());
   }
 
   @Test
@@ -51,24 +69,40 @@ class FeatureReaderTest {
   @Test
   void bundlesForBackupsStartLaterUnlessEtcdMayWaitForThem() throws Exception {
     feature("a.json", "{'id':'g:crypto:1','later':'unless-backups-needed'}");
-    assertFalse(new FeatureReader(layout, true, true, "static").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
+    assertFalse(
+        new FeatureReader(layout, true, true, "static").read(Mode.NODE).bundles().get(0).later());
+    assertTrue(
+        new FeatureReader(layout, true, false, "static").read(Mode.NODE).bundles().get(0).later());
   }
 
   @Test
   void bundlesForTheCaKeyStartLaterWithoutOne() throws Exception {
     feature("a.json", "{'id':'g:crypto:1','later':'without-ca-key'}");
-    assertFalse(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, false, false, "static").read().bundles().get(0).later());
+    assertFalse(
+        new FeatureReader(layout, true, false, "static").read(Mode.NODE).bundles().get(0).later());
+    assertTrue(
+        new FeatureReader(layout, false, false, "static").read(Mode.NODE).bundles().get(0).later());
   }
 
   @Test
   void unusedDiscoveryStartsLater() throws Exception {
     feature("a.json", "{'id':'g:crypto:1','later':'unless-discovery-aws'}");
-    assertFalse(new FeatureReader(layout, true, false, "aws/tags").read().bundles().get(0).later());
-    assertFalse(new FeatureReader(layout, true, false, "aws").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, true, false, "awsome/a").read().bundles().get(0).later());
-    assertTrue(new FeatureReader(layout, true, false, "static").read().bundles().get(0).later());
+    assertFalse(
+        new FeatureReader(layout, true, false, "aws/tags")
+            .read(Mode.NODE)
+            .bundles()
+            .get(0)
+            .later());
+    assertFalse(
+        new FeatureReader(layout, true, false, "aws").read(Mode.NODE).bundles().get(0).later());
+    assertTrue(
+        new FeatureReader(layout, true, false, "awsome/a")
+            .read(Mode.NODE)
+            .bundles()
+            .get(0)
+            .later());
+    assertTrue(
+        new FeatureReader(layout, true, false, "static").read(Mode.NODE).bundles().get(0).later());
   }
 
   @Test
@@ -132,7 +166,7 @@ class FeatureReaderTest {
   }
 
   private Assembly read() throws E2dException {
-    return new FeatureReader(layout, true, false, "static").read();
+    return new FeatureReader(layout, true, false, "static").read(Mode.NODE);
   }
 
   private static List<String> names(Assembly assembly) {
@@ -144,7 +178,7 @@ class FeatureReaderTest {
     Files.writeString(
         layout.features().resolve(file),
         "{'feature-resource-version':'1.0','id':'g:%s:1','bundles':[%s]}"
-            .formatted(file.replace('.', '-'), bundles)
+            .formatted(file.replaceAll("[./]", "-"), bundles)
             .replace('\'', '"'));
     for (String part : bundles.split("'id':'", -1)) {
       String[] id = part.split("'", 2)[0].split(":", -1);

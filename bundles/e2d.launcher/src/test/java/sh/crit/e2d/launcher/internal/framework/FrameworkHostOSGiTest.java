@@ -92,9 +92,9 @@ class FrameworkHostOSGiTest {
   void startsLaterBundlesOnlyThen() throws Exception {
     Assembly assembly = appliance.with(Map.of());
     host.start(assembly);
-    assertNull(host.service("org.osgi.service.event.EventAdmin"));
+    assertNull(host.service("org.osgi.service.metatype.MetaTypeService"));
     host.startLater(assembly);
-    assertNotNull(host.service("org.osgi.service.event.EventAdmin"));
+    assertNotNull(host.service("org.osgi.service.metatype.MetaTypeService"));
   }
 
   /** Plugins were promised Event Admin and Metatype, which e2d itself does not call. */
@@ -107,7 +107,9 @@ class FrameworkHostOSGiTest {
             false,
             "Import-Package",
             "org.osgi.service.event,org.osgi.service.metatype");
-    Files.createFile(appliance.layout().plugins().resolve("some.jar"));
+    ApplianceLayout layout = appliance.feature("modes/standalone").layout();
+    Files.copy(layout.feature(Mode.STANDALONE), layout.features().resolve("events.json"));
+    Files.createFile(layout.plugins().resolve("some.jar"));
     assertDoesNotThrow(() -> host.start(appliance.with(Map.of(), made)), "its imports resolve");
   }
 

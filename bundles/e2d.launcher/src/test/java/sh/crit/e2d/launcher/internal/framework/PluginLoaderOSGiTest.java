@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal.framework;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +30,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.ConfigurationAdmin;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.spi.snapshot.SnapshotFiles;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 class PluginLoaderOSGiTest {
@@ -131,6 +134,61 @@ class PluginLoaderOSGiTest {
     assertEquals(Optional.empty(), bundle("cloud"));
     bundle("other").orElseThrow().uninstall();
     await().atMost(Duration.ofMinutes(1)).until(this::isActive);
+  }
+
+  private Bundle onDemand(PluginLoader loader, String name, String need) throws Exception {
+    Path file = appliance.bundle(name, false, false).jar();
+    Bundle bundle = framework.context().installBundle(file.toUri().toString());
+    loader.add(
+        new OnDemandBundle(List.of(need), bundle, () -> assertDoesNotThrow(() -> bundle.start())));
+    return bundle;
+  }
+
+  @Test
+  void aBundleOnDemandStartsWhenTheConfigurationNeedsIt() throws Exception {
+    PluginLoader loader = start("dns/a");
+    framework.configure("present", Map.of("a", "b"));
+    assertEquals(Bundle.ACTIVE, onDemand(loader, "dns", "discovery:dns").getState());
+    assertEquals(Bundle.ACTIVE, onDemand(loader, "web", "pid:present").getState());
+    Bundle aws = onDemand(loader, "aws", "discovery:aws");
+    Bundle backups = onDemand(loader, "backups", "pid:backups");
+
+    framework.configure("sh.crit.e2d.core", Map.of("discoveryType", "aws/tags"));
+    await().atMost(Duration.ofMinutes(1)).until(() -> aws.getState() == Bundle.ACTIVE);
+    assertEquals(Bundle.INSTALLED, backups.getState());
+
+    framework.configure("backups", Map.of("url", "file:///backups"));
+    await().atMost(Duration.ofMinutes(1)).until(() -> backups.getState() == Bundle.ACTIVE);
+  }
+
+  @Test
+  void aBundleOnDemandStartsForItsStoreButNotAgainAfterAStop() throws Exception {
+    PluginLoader loader = start("static");
+    Bundle s3 = onDemand(loader, "s3", "storage:s3");
+    assertTrue(loader.accepts("s3://bucket/name"));
+    assertEquals(Bundle.INSTALLED, s3.getState());
+
+    assertThrows(E2dException.class, () -> loader.open("s3://bucket/name"));
+    assertEquals(Bundle.ACTIVE, s3.getState());
+
+    s3.stop();
+    assertThrows(E2dException.class, () -> loader.open("s3://bucket/name"));
+    assertEquals(Bundle.RESOLVED, s3.getState());
+  }
+
+  @Test
+  void aBundleOnDemandStartsWhenItsServiceIsCalled() throws Exception {
+    String type = SnapshotFiles.class.getName();
+    Bundle files = onDemand(start("static"), "files", "service:" + type);
+    SnapshotFiles standIn =
+        (SnapshotFiles)
+            framework.context().getService(framework.context().getServiceReference(type));
+    assertEquals(Bundle.INSTALLED, files.getState());
+
+    E2dException e = assertThrows(E2dException.class, () -> standIn.isDatabase(jar));
+
+    assertTrue(e.getMessage().startsWith("the bundle files has not started yet"), e.getMessage());
+    assertEquals(Bundle.ACTIVE, files.getState());
   }
 
   @Test

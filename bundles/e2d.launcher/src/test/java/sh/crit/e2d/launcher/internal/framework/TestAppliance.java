@@ -27,9 +27,16 @@ public final class TestAppliance {
 
   public TestAppliance(Path home) throws IOException {
     layout = new ApplianceLayout(CommandHeaders.install(home));
-    Files.createDirectories(layout.features());
+    emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(layout.bundle("x", "1").getParent());
+  }
+
+  static void emptyModes(ApplianceLayout layout) throws IOException {
+    for (Mode mode : Mode.values()) {
+      Files.createDirectories(layout.feature(mode).getParent());
+      Files.writeString(layout.feature(mode), "{\"id\": \"g:mode:1\"}");
+    }
   }
 
   public ApplianceLayout layout() {
@@ -70,7 +77,8 @@ public final class TestAppliance {
     try (OutputStream out = Files.newOutputStream(jar)) {
       new JarOutputStream(out, manifest).close();
     }
-    return new BundleEntry(name, jar, BundleEntry.DEFAULT_ORDER, optional, library, false);
+    return new BundleEntry(
+        name, jar, BundleEntry.DEFAULT_ORDER, optional, library, false, List.of());
   }
 
   /**
@@ -104,7 +112,7 @@ public final class TestAppliance {
   /** The features' bundles, and additional ones. */
   public Assembly with(Map<String, Map<String, Object>> configurations, BundleEntry... more)
       throws Exception {
-    Assembly read = new FeatureReader(layout, true, false, "static").read();
+    Assembly read = new FeatureReader(layout, true, false, "static").read(Mode.NODE);
     return new Assembly(
         Stream.concat(read.bundles().stream(), Stream.of(more)).toList(),
         configurations,

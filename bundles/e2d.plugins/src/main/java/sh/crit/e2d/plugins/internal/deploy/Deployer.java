@@ -133,7 +133,7 @@ public final class Deployer {
       return new Result(
           Optional.of(before), before.isActive() ? withPrevious(failed, before) : failed);
     }
-    boolean start = before.shipped().isEmpty() || before.isActive();
+    boolean start = before.shipped().isEmpty() || before.isActive() || shipped.awaitsDemand(bundle);
     boolean ran = before.isActive();
     Set<String> offered =
         before.shipped().isPresent() ? Wiring.interfaces(bundle) : Set.<String>of();

@@ -45,6 +45,13 @@ public final class ShippedBundles {
         .toList();
   }
 
+  /** Whether the launcher starts this bundle when it is needed, and has had no need so far. */
+  public boolean awaitsDemand(Bundle bundle) {
+    String names = String.valueOf(context.getProperty("e2d.available.bundles"));
+    return bundle.getState() == Bundle.INSTALLED
+        && List.of(names.split(",", -1)).contains(bundle.getSymbolicName());
+  }
+
   /** Why plugins may not have this name. */
   public Optional<String> objection(String symbolicName) {
     if (FIXED.contains(symbolicName)) {

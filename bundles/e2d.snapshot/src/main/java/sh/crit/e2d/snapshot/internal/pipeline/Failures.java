@@ -123,8 +123,8 @@ public final class Failures {
   }
 
   /**
-   * Whether etcd has failed, and not the store. Both use the same codes, but the bundle e2d.etcd
-   * begins the name of each of its operations with its own.
+   * Whether etcd has failed, and not the store. Both use the same codes, but the bundles for etcd
+   * begin the name of each of their operations with "etcd.".
    */
   public static boolean isOfEtcd(E2dException e) {
     return e.operation().startsWith("etcd.");

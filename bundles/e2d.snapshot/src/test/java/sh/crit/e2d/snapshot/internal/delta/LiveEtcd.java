@@ -25,8 +25,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.etcd.internal.client.ChannelPool;
-import sh.crit.e2d.etcd.internal.client.Deadline;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.etcd.client.internal.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.net.FreePorts;
 

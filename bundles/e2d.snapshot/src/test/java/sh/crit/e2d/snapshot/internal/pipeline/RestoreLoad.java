@@ -16,8 +16,8 @@ import java.util.Deque;
 import java.util.Random;
 import java.util.concurrent.Future;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.etcd.internal.client.ChannelPool;
-import sh.crit.e2d.etcd.internal.client.Deadline;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.etcd.client.internal.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 
 /** The client of {@code itests/benchmarks/restore}. */

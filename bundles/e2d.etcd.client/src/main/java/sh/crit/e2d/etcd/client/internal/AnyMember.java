@@ -1,0 +1,126 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import io.etcd.jetcd.api.StatusResponse;
+import java.time.Duration;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/**
+ * Runs operations on a cluster through one member at a time.
+ *
+ * <p>Every operation first asks a member for its status. A member that does not answer, has no
+ * leader or is a learner is skipped; nothing has been changed by then. If a member stops answering
+ * after that, it is unknown whether the change took effect, so a change is never repeated at
+ * another member.
+ */
+final class AnyMember {
+  private final ChannelPool channels;
+  private final List<String> fallback;
+
+  AnyMember(ChannelPool channels) {
+    this(channels, List.of());
+  }
+
+  /**
+   * Creates it.
+   *
+   * @param fallback asked for repeatable reads when no other member was reached
+   */
+  AnyMember(ChannelPool channels, List<String> fallback) {
+    this.channels = channels;
+    this.fallback = List.copyOf(fallback);
+  }
+
+  /** An operation on a usable member. */
+  interface Work<T> {
+    T at(String url, MemberCalls calls, StatusResponse status) throws E2dException;
+  }
+
+  /**
+   * Runs the operation on the first usable member.
+   *
+   * @param repeatable whether it may run again on the next member after a failure
+   */
+  <T> T member(
+      String operation, List<String> endpoints, Duration time, boolean repeatable, Work<T> work)
+      throws E2dException {
+    Deadline deadline = Deadline.after(time);
+    try {
+      return member(operation, endpoints, deadline, repeatable, work);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.UNREACHABLE || !repeatable || fallback.isEmpty()) {
+        throw e;
+      }
+      try {
+        return member(operation, fallback, deadline, true, work);
+      } catch (E2dException second) {
+        throw e;
+      }
+    }
+  }
+
+  private <T> T member(
+      String operation, List<String> endpoints, Deadline deadline, boolean repeatable, Work<T> work)
+      throws E2dException {
+    E2dException worst = null;
+    for (int i = 0; i < endpoints.size() && !Thread.currentThread().isInterrupted(); i++) {
+      String url = endpoints.get(i);
+      boolean begun = false;
+      try {
+        MemberCalls calls =
+            new MemberCalls(operation, url, channels, deadline.share(endpoints.size() - i));
+        StatusResponse status = calls.status();
+        checkUsable(operation, url, status);
+        begun = true;
+        return work.at(url, calls, status);
+      } catch (E2dException e) {
+        if (begun && !repeatable) {
+          throw e;
+        }
+        worst = moreSpecific(worst, e);
+      }
+    }
+    throw worst != null ? worst : noAnswer(operation, endpoints);
+  }
+
+  private static void checkUsable(String operation, String url, StatusResponse status)
+      throws E2dException {
+    if (status.getIsLearner()) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW,
+          operation,
+          url,
+          url + " is a learner and cannot answer for the cluster");
+    }
+    if (status.getLeader() == 0) {
+      throw new E2dException(ErrorCode.NO_QUORUM, operation, url, url + " has no leader");
+    }
+  }
+
+  /** A failure that a member reported says more than unreachable members. */
+  private static E2dException moreSpecific(E2dException before, E2dException now) {
+    return before == null || rank(now) > rank(before) ? now : before;
+  }
+
+  private static int rank(E2dException failure) {
+    if (failure.getMessage().contains(EtcdErrors.WRONG_PASSWORD)) {
+      return 4;
+    }
+    return switch (failure.code()) {
+      case NO_QUORUM -> 3;
+      case REFUSED_FOR_NOW -> 2;
+      case UNREACHABLE -> 0;
+      default -> 1;
+    };
+  }
+
+  private static E2dException noAnswer(String operation, List<String> endpoints) {
+    boolean interrupted = Thread.currentThread().isInterrupted();
+    return new E2dException(
+        interrupted ? ErrorCode.FAILED : ErrorCode.UNREACHABLE,
+        operation,
+        String.join(",", endpoints),
+        interrupted ? "interrupted" : "no client URL to ask");
+  }
+}

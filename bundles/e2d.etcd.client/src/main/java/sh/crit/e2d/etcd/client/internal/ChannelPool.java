@@ -1,0 +1,319 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+
+/**
+ * The clients of members. Safe for use by several threads.
+ *
+ * <p>A member has one client, and further ones only when calls overlap. They cannot share it: a
+ * call that is given up resets its connection, which must not end a defragmentation or a backup.
+ *
+ * <p>A client that has lost its connection is replaced, because gRPC would wait up to two minutes
+ * before it connects again. The new one resolves the name and reads the PEM files anew.
+ */
+public final class ChannelPool implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ChannelPool.class);
+
+  /** More than a cluster has members, with room for calls at the same time. */
+  private static final int KEPT = 12;
+
+  private static final Duration CLOSING = Duration.ofSeconds(2);
+  private static final EtcdUser NOBODY = new EtcdUser("", "");
+
+  private final PemFiles pem;
+  private final EtcdUser user;
+  private final Optional<OwnListener> listener;
+  private final LastStatuses statuses = new LastStatuses();
+
+  /** The one that was used last comes first. */
+  private final Deque<Idle> idle = new ArrayDeque<>();
+
+  private final Set<MemberClient> all = ConcurrentHashMap.newKeySet();
+
+  /** The clients that receive snapshots, with their URLs. */
+  private final Map<MemberClient, String> snapshots = new ConcurrentHashMap<>();
+
+  /** Each call holds the read lock; the write lock is free when no call is running. */
+  private final ReadWriteLock calls = new ReentrantReadWriteLock();
+
+  /** Created with the first client, because a start must not wait until Netty is loaded. */
+  private volatile NettyTransport transport;
+
+  private volatile boolean closed;
+
+  /** What a URL stands for. That changes when a private port or a scratch etcd comes or goes. */
+  private record Route(String url, String target, PemFiles pem) {}
+
+  private record Idle(Route route, MemberClient client) {}
+
+  /**
+   * Connects to nobody yet.
+   *
+   * @param pem for URLs that begin with https
+   */
+  public ChannelPool(PemFiles pem) {
+    this(pem, NOBODY, Optional.empty());
+  }
+
+  /** Connects to nobody yet; logs in where etcd wants a user. */
+  ChannelPool(PemFiles pem, EtcdUser user, Optional<OwnListener> listener) {
+    this.pem = pem;
+    this.user = user;
+    this.listener = listener;
+  }
+
+  /**
+   * Makes a call, and again only after a login that etcd has asked for.
+   *
+   * @param silence the code for a missed deadline
+   * @throws E2dException what the member has answered, or as {@link #open}
+   */
+  public <T> T call(
+      String operation,
+      String url,
+      Deadline deadline,
+      ErrorCode silence,
+      Function<MemberClient, T> rpc)
+      throws E2dException {
+    calls.readLock().lock();
+    try {
+      requireOpen(url);
+      if (deadline.hasPassed()) {
+        // After a stall, the lock that allowed a change may have expired.
+        throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        // gRPC would send the request first, and notice the interrupt only while it waits.
+        throw Status.CANCELLED.asRuntimeException();
+      }
+      return callAt(route(url), deadline, rpc);
+    } catch (StatusRuntimeException e) {
+      throw EtcdErrors.of(operation, url, e, silence);
+    } finally {
+      calls.readLock().unlock();
+    }
+  }
+
+  private <T> T callAt(Route route, Deadline deadline, Function<MemberClient, T> rpc)
+      throws E2dException {
+    closeIdle(
+        each -> !each.client().isConnected() || !each.route().equals(route(each.route().url())));
+    Optional<MemberClient> kept = take(route);
+    MemberClient client = kept.isPresent() ? kept.get() : open(route.url(), deadline);
+    boolean answered = false;
+    try {
+      T answer =
+          userAt(route.url())
+              .call(client.channel(), deadline::leftNanos, () -> client.until(deadline, rpc));
+      answered = true;
+      return answer;
+    } catch (StatusRuntimeException e) {
+      answered = client.isConnected() && EtcdErrors.isAnswer(e.getStatus());
+      throw e;
+    } finally {
+      if (answered) {
+        keep(new Idle(route, client)).ifPresent(MemberClient::close);
+      } else {
+        client.close();
+        // After a lost machine or a partition, each would cost another call its whole time.
+        closeIdle(each -> each.route().equals(route));
+      }
+    }
+  }
+
+  private synchronized Optional<MemberClient> take(Route route) {
+    if (transport != null && transport.hasEnded()) {
+      // Its clients may still call themselves connected, because nobody is left to tell them.
+      return Optional.empty();
+    }
+    Optional<Idle> found = idle.stream().filter(each -> each.route().equals(route)).findFirst();
+    found.ifPresent(idle::remove);
+    return found.map(Idle::client);
+  }
+
+  /** Keeps a client for later calls; returns the one that has to go for it. */
+  private synchronized Optional<MemberClient> keep(Idle used) {
+    idle.addFirst(used);
+    return idle.size() > KEPT ? Optional.of(idle.removeLast().client()) : Optional.empty();
+  }
+
+  private void closeIdle(Predicate<Idle> useless) {
+    List<Idle> found;
+    synchronized (this) {
+      found = idle.stream().filter(useless).toList();
+      idle.removeAll(found);
+    }
+    found.forEach(each -> each.client().close());
+  }
+
+  /**
+   * Makes a client for streams, which the caller closes. {@link #close} does so at the latest.
+   *
+   * @param deadline for resolving the member's name and for connecting
+   * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE for the URL or the PEM files,
+   *     UNREACHABLE for a name without an address, FAILED after {@link #close}
+   */
+  public MemberClient open(String url, Deadline deadline) throws E2dException {
+    return open(url, deadline, false);
+  }
+
+  MemberClient open(String url, Deadline deadline, boolean lasting) throws E2dException {
+    try {
+      MemberClient client =
+          new MemberClient(
+              transport(url), endpoint(url), route(url).pem(), userAt(url), deadline, lasting);
+      all.removeIf(MemberClient::hasEnded);
+      all.add(client);
+      if (closed) {
+        client.close();
+        requireOpen(url);
+      }
+      return client;
+    } catch (IOException e) {
+      throw EtcdErrors.of("etcd.connect", url, e);
+    }
+  }
+
+  /** Makes a client as {@link #open} does, which counts as sending until {@link #endSnapshot}. */
+  MemberClient openForSnapshot(String url, Duration time) throws E2dException {
+    logIn(url, time);
+    MemberClient client = open(url, Deadline.after(time));
+    snapshots.put(client, url);
+    return client;
+  }
+
+  void endSnapshot(MemberClient client) {
+    client.close();
+    snapshots.remove(client);
+  }
+
+  /** Whether a member sends a snapshot to this node. */
+  boolean isSending(String url) {
+    return snapshots.containsValue(url);
+  }
+
+  /** Starts a call whose answers may be larger than the heap. */
+  AnswerBytes stream(
+      String url, MethodDescriptor<?, ?> method, MessageLite request, Duration silence)
+      throws IOException, E2dException {
+    logIn(url, silence);
+    Endpoint to = endpoint(url);
+    AnswerBytes.Frames frames = new AnswerBytes.Frames(to, method, userAt(url).token(), request);
+    return new AnswerBytes(
+        transport(url).frames(to, route(url).pem(), Deadline.after(silence), frames),
+        frames,
+        silence);
+  }
+
+  /** Renews the login if necessary, before a call that cannot be repeated after it. */
+  private void logIn(String url, Duration time) throws E2dException {
+    if (userAt(url).isNamed()) {
+      new MemberCalls("etcd.login", url, this, Deadline.after(time)).showUser();
+    }
+  }
+
+  /** Returns the files for TLS with the member at a URL, unless this pool is closed. */
+  PemFiles pemAt(String url) throws E2dException {
+    requireOpen(url);
+    return route(url).pem();
+  }
+
+  LastStatuses statuses() {
+    return statuses;
+  }
+
+  /** Finds out where to connect for a URL. */
+  Endpoint endpoint(String url) throws E2dException {
+    Endpoint published = Endpoint.parse(OwnEtcds.target(url));
+    return listener.map(own -> own.applyTo(published)).orElse(published);
+  }
+
+  private Route route(String url) {
+    return new Route(url, OwnEtcds.target(url), OwnEtcds.at(url, pem));
+  }
+
+  /** The etcds that this process runs for itself know it by its certificate. */
+  private EtcdUser userAt(String url) {
+    return OwnEtcds.isAt(url) ? NOBODY : user;
+  }
+
+  /** Replaces a transport whose thread has ended, as it does for lack of memory. */
+  synchronized NettyTransport transport(String url) throws E2dException {
+    requireOpen(url);
+    if (transport == null || transport.hasEnded()) {
+      // Without that thread, its clients can neither make a call nor finish closing.
+      all.forEach(MemberClient::close);
+      all.clear();
+      idle.clear();
+      transport = new NettyTransport();
+    }
+    return transport;
+  }
+
+  private void requireOpen(String url) throws E2dException {
+    if (closed) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          "etcd.connect",
+          url,
+          url + " is no longer called, because the appliance stops or has a new configuration");
+    }
+  }
+
+  /** Ends all calls and connections, and then their thread. Later calls do nothing. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    all.forEach(MemberClient::close);
+    if (!awaitEnd()) {
+      LOGGER.warn("some connections of the client did not close in time");
+    }
+    if (transport != null && !transport.end()) {
+      LOGGER.warn("the event loop of the client does not stop");
+    }
+  }
+
+  /** Waits for the calls and the clients, which need the event loop until they have ended. */
+  private boolean awaitEnd() {
+    Deadline end = Deadline.after(CLOSING);
+    try {
+      boolean ended = calls.writeLock().tryLock(end.leftNanos(), TimeUnit.NANOSECONDS);
+      if (ended) {
+        calls.writeLock().unlock();
+      }
+      for (MemberClient client : all) {
+        ended &= client.awaitEnd(end);
+      }
+      return ended;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import java.util.List;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/**
+ * etcd's method {@code Downgrade}, and what a member's status says about downgrades. jetcd's
+ * protocol file is too old to contain them.
+ */
+final class DowngradeCall {
+  /** The response begins with the same fields as that of {@code Status}, and has no others. */
+  private static final MethodDescriptor<StatusRequest, StatusResponse> METHOD =
+      MaintenanceGrpc.getStatusMethod().toBuilder()
+          .setFullMethodName(
+              MethodDescriptor.generateFullMethodName(MaintenanceGrpc.SERVICE_NAME, "Downgrade"))
+          .build();
+
+  private static final int ENABLE = 1;
+  private static final int CANCEL = 2;
+
+  /** etcd's answers when there is nothing to do. */
+  private static final List<String> DONE_ALREADY =
+      List.of("cluster has a downgrade job in progress", "no inflight downgrade job");
+
+  private static final int STORAGE_VERSION = 11;
+  private static final int DOWNGRADE_INFO = 13;
+
+  private DowngradeCall() {}
+
+  /**
+   * Enables or cancels a downgrade.
+   *
+   * @param version the minor version to go to; empty to cancel
+   */
+  static StatusResponse make(Channel channel, String version) {
+    UnknownFieldSet fields =
+        UnknownFieldSet.newBuilder()
+            .addField(1, number(version.isEmpty() ? CANCEL : ENABLE))
+            .addField(2, text(version))
+            .build();
+    try {
+      return ClientCalls.blockingUnaryCall(
+          channel,
+          METHOD,
+          CallOptions.DEFAULT,
+          StatusRequest.newBuilder().setUnknownFields(fields).build());
+    } catch (StatusRuntimeException e) {
+      String answer = String.valueOf(e.getStatus().getDescription());
+      if (DONE_ALREADY.stream().anyMatch(answer::contains)) {
+        return StatusResponse.getDefaultInstance();
+      }
+      throw e;
+    }
+  }
+
+  private static UnknownFieldSet.Field number(long value) {
+    return UnknownFieldSet.Field.newBuilder().addVarint(value).build();
+  }
+
+  private static UnknownFieldSet.Field text(String value) {
+    return UnknownFieldSet.Field.newBuilder()
+        .addLengthDelimited(ByteString.copyFromUtf8(value))
+        .build();
+  }
+
+  /** Returns the minor version for which a member's data is; empty if it does not say. */
+  static String storage(StatusResponse status) {
+    return Lineage.line(last(status.getUnknownFields(), STORAGE_VERSION).toStringUtf8());
+  }
+
+  /** Returns the minor version to which the cluster is being downgraded; empty for none. */
+  static String target(StatusResponse status) {
+    try {
+      UnknownFieldSet info =
+          UnknownFieldSet.parseFrom(last(status.getUnknownFields(), DOWNGRADE_INFO));
+      return info.getField(1).getVarintList().contains(1L)
+          ? Lineage.line(last(info, 2).toStringUtf8())
+          : "";
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("etcd's status is malformed", e);
+    }
+  }
+
+  private static ByteString last(UnknownFieldSet fields, int number) {
+    List<ByteString> values = fields.getField(number).getLengthDelimitedList();
+    return values.isEmpty() ? ByteString.EMPTY : values.get(values.size() - 1);
+  }
+}

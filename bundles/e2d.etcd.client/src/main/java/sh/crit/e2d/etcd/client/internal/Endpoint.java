@@ -1,0 +1,36 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.client.MemberUrl;
+
+/**
+ * The parts of a client URL.
+ *
+ * @param name as the member publishes it; its certificate is for this host
+ * @param target where to connect, usually the same
+ * @param tls whether the scheme is https
+ */
+record Endpoint(HostPort name, HostPort target, boolean tls) {
+  /**
+   * Parses a client URL as members publish it.
+   *
+   * @throws E2dException BAD_CONFIGURATION
+   */
+  static Endpoint parse(String url) throws E2dException {
+    return MemberUrl.parse(url)
+        .map(
+            parts -> {
+              HostPort name = new HostPort(parts.host(), parts.port());
+              return new Endpoint(name, name, parts.tls());
+            })
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.BAD_CONFIGURATION,
+                    "etcd.connect",
+                    url,
+                    "'" + url + "' is not a client URL; use the form http://10.0.2.15:2379"));
+  }
+}

@@ -1,0 +1,209 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.program.RunningFlags;
+import sh.crit.e2d.etcd.internal.tls.ClientTls;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
+
+/** Provides all clients of etcd over the same connections. */
+public final class EtcdClient implements AutoCloseable {
+
+  private final ChannelPool channels;
+  private final AnyMember any;
+  private final ClusterClient cluster;
+  private final Optional<RootUser> root;
+
+  /** Connects to nobody yet. */
+  public EtcdClient(EtcdConfig config) {
+    this(
+        config,
+        Optional.of(text(config.rootPasswordFile()))
+            .filter(file -> !file.isEmpty())
+            .map(file -> new RootUser(Path.of(file), text(config.advertiseClientUrl()))));
+  }
+
+  private EtcdClient(EtcdConfig config, Optional<RootUser> root) {
+    this(
+        identity(config),
+        root.map(RootUser::user)
+            .orElseGet(() -> new EtcdUser(text(config.user()), config::password, true)),
+        text(config.serverCert()).isEmpty() || config.companion()
+            ? List.of()
+            : List.of(otherScheme(text(config.advertiseClientUrl()))),
+        OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),
+        quotaInForce(config),
+        root);
+  }
+
+  /**
+   * Connects to nobody yet.
+   *
+   * @param pem for URLs that begin with https
+   */
+  public EtcdClient(PemFiles pem) {
+    this(pem, List.of());
+  }
+
+  /**
+   * Connects to nobody yet.
+   *
+   * @param pem for URLs that begin with https
+   * @param otherwise answers reads of the cluster when no named member was reached
+   */
+  EtcdClient(PemFiles pem, List<String> otherwise) {
+    this(pem, new EtcdUser("", ""), otherwise, Optional.empty(), quota());
+  }
+
+  EtcdClient(
+      PemFiles pem,
+      EtcdUser user,
+      List<String> otherwise,
+      Optional<OwnListener> listener,
+      long quota) {
+    this(pem, user, otherwise, listener, () -> quota, Optional.empty());
+  }
+
+  EtcdClient(
+      PemFiles pem,
+      EtcdUser user,
+      List<String> otherwise,
+      Optional<OwnListener> listener,
+      LongSupplier quota,
+      Optional<RootUser> root) {
+    this.root = root;
+    this.channels = new ChannelPool(pem, user, listener);
+    this.any = new AnyMember(channels, otherwise);
+    this.cluster = new ClusterClient(channels, any, quota, root);
+  }
+
+  /**
+   * The node presents its server certificate, or its peer certificate if only that is for clients.
+   */
+  private static PemFiles identity(EtcdConfig config) {
+    String authority = text(config.caCert());
+    PemFiles server = new PemFiles(authority, text(config.serverCert()), text(config.serverKey()));
+    return server.isForServersOnly() && !config.companion() && !text(config.peerCert()).isEmpty()
+        ? new PemFiles(authority, text(config.peerCert()), text(config.peerKey()))
+        : server;
+  }
+
+  private static LongSupplier quotaInForce(EtcdConfig config) {
+    NodeFiles node = new NodeFiles(Path.of(text(config.dataDir())));
+    long configured = quota(config.flags());
+    return () ->
+        RunningFlags.of(node)
+            .map(
+                flags ->
+                    quota(flags.stream().map(flag -> flag.substring(2)).toArray(String[]::new)))
+            .orElse(configured);
+  }
+
+  /** The quota of an etcd with these flags, 0 for none. All members should have the same. */
+  private static long quota(String... flags) {
+    long bytes = EtcdQuota.among(flags);
+    return bytes == Long.MAX_VALUE ? 0 : bytes;
+  }
+
+  /**
+   * Returns the client for the cluster's content, over the same connections; it ends with this
+   * client.
+   */
+  public EtcdContent content() {
+    return new ContentClient(channels, any);
+  }
+
+  /** Returns the client for the members of clusters; as {@link #content}. */
+  public EtcdCluster cluster() {
+    return cluster;
+  }
+
+  /** Returns the reader of records for the member with this file; as {@link #content}. */
+  public EtcdRecords records(Path database) {
+    return new RecordsClient(channels, database);
+  }
+
+  /** Returns the client for single keys of an etcd with these flags; as {@link #content}. */
+  public EtcdKeys keys(String... flags) {
+    return new KeysClient(channels, any, flags);
+  }
+
+  /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
+  EtcdLock lock() {
+    return new LockClient(channels, any);
+  }
+
+  /** Returns the client for the users of an etcd with these flags; as {@link #content}. */
+  EtcdUsers users(String... flags) {
+    List<String> arguments =
+        Stream.ofNullable(flags).flatMap(Stream::of).map(flag -> "--" + flag).toList();
+    return new UsersClient(channels, new ClientTls(PemFiles.NONE, arguments));
+  }
+
+  /** Returns the client for figures of members; as {@link #content}. */
+  EtcdStatistics statistics() {
+    return new StatisticsClient(channels, cluster::convert);
+  }
+
+  /**
+   * Returns the client for standbys and their primaries; as {@link #content}.
+   *
+   * @param deadline of each call about roles and fences
+   */
+  public EtcdStandby standby(Duration deadline) {
+    return new StandbyClient(channels, any, deadline);
+  }
+
+  /** Returns the client for changes of keys, which keeps large revisions in that directory. */
+  EtcdChanges changes(Path spool) {
+    return new ChangesClient(channels, spool);
+  }
+
+  /** Returns the client for changes of keys; as {@link #content}. */
+  public EtcdChanges changes() {
+    return new ChangesClient(channels);
+  }
+
+  /**
+   * While a cluster changes to TLS, the etcd of this node may still use the scheme that is not
+   * configured. Other members are never called with the other scheme, because a man in the middle
+   * could answer.
+   */
+  private static String otherScheme(String own) {
+    return own.startsWith("https:")
+        ? own.replaceFirst("^https:", "http:")
+        : own.replaceFirst("^http:", "https:");
+  }
+
+  private static String text(String value) {
+    return value == null ? "" : value.strip();
+  }
+
+  /** Returns what is wrong with the file of the root password. */
+  List<String> warnings() {
+    return root.map(RootUser::warnings).orElse(List.of());
+  }
+
+  @Override
+  public void close() {
+    channels.close();
+  }
+}

@@ -1,0 +1,63 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStatistics;
+import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/** Registers the services that talk to members, over one set of connections. */
+@Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class EtcdClusterComponent {
+  private final EtcdClient client;
+  private final List<ServiceRegistration<?>> services = new ArrayList<>();
+
+  /** Connects to nobody yet. */
+  @Activate
+  public EtcdClusterComponent(BundleContext context, EtcdConfig config) {
+    client = new EtcdClient(config);
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
+    register(context, EtcdContent.class, client.content());
+    register(context, EtcdChanges.class, client.changes(files.home()));
+    register(context, EtcdStatistics.class, client.statistics());
+    register(context, EtcdKeys.class, client.keys(config.flags()));
+    register(context, EtcdUsers.class, client.users(config.flags()));
+    if (!config.companion()) {
+      register(context, EtcdRecords.class, client.records(files.database()));
+      register(context, DatabaseRecords.class, new RecordReader(files.database()));
+      register(context, EtcdStandby.class, client.standby(Duration.ofSeconds(3)));
+      register(context, WarningSource.class, client::warnings);
+      register(context, EtcdLock.class, client.lock());
+    }
+    register(context, EtcdCluster.class, client.cluster());
+  }
+
+  private <T> void register(BundleContext context, Class<T> type, T service) {
+    services.add(context.registerService(type, service, null));
+  }
+
+  @Deactivate
+  void deactivate() {
+    services.forEach(ServiceRegistration::unregister);
+    client.close();
+  }
+}

@@ -1,0 +1,193 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import io.etcd.jetcd.common.exception.EtcdException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.client.GrpcStatusText;
+
+/**
+ * Translates failures of gRPC and etcd into error codes. etcd's texts are checked before gRPC's
+ * codes, because the same code stands for a dead connection, a missing leader and a refused change.
+ */
+public final class EtcdErrors {
+  private static final String NO_USER =
+      "etcd's authentication is enabled, and this node has no user with the role root: set"
+          + " etcd.user and etcd.password, or etcd.rootPasswordFile";
+
+  /** etcd checks a password only after a read through its quorum. */
+  static final String WRONG_PASSWORD = "invalid user ID or password";
+
+  private record Meaning(String words, ErrorCode code) {}
+
+  /** Longer texts come before those that they contain. */
+  private static final List<Meaning> MEANINGS =
+      List.of(
+          new Meaning("unhealthy cluster", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("too many learner members in cluster", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("which is in sync with leader", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("not enough started members", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("rpc not supported for learner", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("etcdserver: too many requests", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("invalid downgrade target version", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("can only promote a learner member", ErrorCode.PRECONDITION_FAILED),
+          new Meaning("Peer URLs already exists", ErrorCode.PRECONDITION_FAILED),
+          new Meaning("member ID already exist", ErrorCode.PRECONDITION_FAILED),
+          new Meaning("required revision has been compacted", ErrorCode.NOT_FOUND),
+          new Meaning("required revision is a future revision", ErrorCode.REFUSED_FOR_NOW),
+          new Meaning("database space exceeded", ErrorCode.STORAGE_UNUSABLE),
+          new Meaning("corrupt cluster", ErrorCode.STORAGE_UNUSABLE),
+          new Meaning("this cluster is read-only", ErrorCode.STORAGE_UNUSABLE),
+          new Meaning("requested lease not found", ErrorCode.NOT_FOUND),
+          new Meaning("member not found", ErrorCode.NOT_FOUND),
+          new Meaning("no leader", ErrorCode.NO_QUORUM),
+          new Meaning("leader changed", ErrorCode.NO_QUORUM),
+          new Meaning("etcdserver: not leader", ErrorCode.NO_QUORUM),
+          new Meaning("etcdserver: request timed out", ErrorCode.NO_QUORUM),
+          new Meaning("etcdserver: server stopped", ErrorCode.UNREACHABLE));
+
+  static final String ENDED = "the connection ended within the answer";
+
+  /** What gRPC says with various codes when a connection fails, and that in plain words. */
+  private static final List<Map.Entry<String, String>> BROKEN =
+      List.of(
+          Map.entry("channel closed", ENDED),
+          Map.entry("Network closed", ENDED),
+          Map.entry("Connection closed", ENDED),
+          Map.entry("end-of-stream mid-frame", ENDED),
+          Map.entry("Channel shutdown", ENDED),
+          Map.entry("GOAWAY", "the member is shutting down"),
+          Map.entry("RST_STREAM", "the member reset the call"),
+          Map.entry("unexpected EOS", "the member ended without a status"),
+          Map.entry("missing GRPC status", "the member ended without a status"),
+          Map.entry("http2 exception", "the server does not speak HTTP/2 like etcd"));
+
+  /** etcd's answers to who may not manage a cluster with authentication, and what helps. */
+  private static final Map<String, String> AUTHENTICATION =
+      Map.of(
+          "user name is empty",
+          NO_USER,
+          "user name not found",
+          NO_USER,
+          "etcdserver: permission denied",
+          NO_USER,
+          "auth: permission denied",
+          NO_USER,
+          WRONG_PASSWORD,
+          "correct etcd.user and etcd.password, or the password in etcd.rootPasswordFile; if a restore has brought back a former password, log in with that and run etcdctl user passwd");
+
+  private EtcdErrors() {}
+
+  /**
+   * Translates a failure.
+   *
+   * @param silence the code for a missed deadline
+   */
+  public static E2dException of(
+      String operation, String endpoint, StatusRuntimeException failure, ErrorCode silence) {
+    Status status = plain(failure.getStatus());
+    String text = status.getDescription() == null ? "" : status.getDescription();
+    return new E2dException(
+        code(status.getCode(), text, silence),
+        operation,
+        endpoint,
+        endpoint + ": " + words(status),
+        failure);
+  }
+
+  /** Gives each failure of a connection the code UNAVAILABLE, and words that an operator knows. */
+  private static Status plain(Status status) {
+    String text = String.valueOf(status.getDescription());
+    if (text.startsWith("io exception") || text.startsWith("ssl exception")) {
+      return Status.UNAVAILABLE.withCause(status.getCause());
+    }
+    if (text.startsWith("HTTP status")) {
+      return Status.UNAVAILABLE.withDescription(text);
+    }
+    return BROKEN.stream()
+        .filter(known -> text.contains(known.getKey()))
+        .findFirst()
+        .map(known -> Status.UNAVAILABLE.withDescription(known.getValue()))
+        .orElse(status);
+  }
+
+  /** Returns the status behind a failure. For some calls jetcd keeps only its parts. */
+  static Status ofJetcd(Throwable failure) {
+    if (failure instanceof EtcdException known) {
+      return Status.Code.valueOf(known.getErrorCode().name())
+          .toStatus()
+          .withDescription(known.getMessage())
+          .withCause(known.getCause());
+    }
+    return Status.fromThrowable(failure);
+  }
+
+  /** Whether a call has failed by the member's answer, so that its request is not under way. */
+  static boolean isAnswer(Status failure) {
+    return failure.getCause() == null
+        && failure.getCode() != Status.Code.DEADLINE_EXCEEDED
+        && failure.getCode() != Status.Code.CANCELLED;
+  }
+
+  /**
+   * Adds the likely cause to the early end of a connection with TLS. In TLS 1.3 the client is still
+   * writing when the server refuses its certificate, and after a failed write Java reads no alert.
+   */
+  static Status beforeFirstAnswer(Status failure) {
+    String text = GrpcStatusText.of(plain(failure));
+    return Stream.of(ENDED, "Broken pipe", "Connection reset", "SSLEngine closed")
+            .anyMatch(text::contains)
+        ? Status.UNAVAILABLE.withDescription(
+            "the member ended the TLS connection at once, as when it refuses this node's"
+                + " certificate; its log has the reason")
+        : failure;
+  }
+
+  /** What gRPC would report for the failure of a connection. */
+  private static Status status(IOException failure) {
+    if (Thread.currentThread().isInterrupted()) {
+      return Status.CANCELLED;
+    }
+    if (failure instanceof SocketTimeoutException) {
+      return Status.DEADLINE_EXCEEDED;
+    }
+    return failure instanceof EOFException || failure instanceof ClosedChannelException
+        ? Status.UNAVAILABLE.withDescription(ENDED)
+        : Status.UNAVAILABLE.withCause(failure);
+  }
+
+  /** Translates the failure of a connection. */
+  static E2dException of(String operation, String endpoint, IOException failure) {
+    return of(operation, endpoint, status(failure).asRuntimeException(), ErrorCode.UNREACHABLE);
+  }
+
+  private static ErrorCode code(Status.Code code, String text, ErrorCode silence) {
+    for (Meaning meaning : MEANINGS) {
+      if (text.contains(meaning.words())) {
+        return meaning.code();
+      }
+    }
+    return switch (code) {
+      case UNAVAILABLE -> ErrorCode.UNREACHABLE;
+      case DEADLINE_EXCEEDED -> silence;
+      default -> ErrorCode.FAILED;
+    };
+  }
+
+  private static String words(Status status) {
+    String text = GrpcStatusText.of(status);
+    return AUTHENTICATION.entrySet().stream()
+        .filter(answer -> text.contains(answer.getKey()))
+        .findFirst()
+        .map(answer -> text + "; " + answer.getValue())
+        .orElse(text);
+  }
+}

@@ -1,0 +1,327 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
+import io.etcd.jetcd.cluster.MemberUpdateResponse;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.maintenance.AlarmMember;
+import io.etcd.jetcd.maintenance.AlarmType;
+import io.etcd.jetcd.maintenance.HashKVResponse;
+import io.etcd.jetcd.options.GetOption;
+import io.grpc.Channel;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+
+/**
+ * Calls of one operation on one member, with a common deadline.
+ *
+ * <p>They go through jetcd's client. Each call that uses a generated stub says what the client
+ * lacks.
+ */
+final class MemberCalls {
+  private static final Logger LOGGER = LoggerFactory.getLogger(MemberCalls.class);
+
+  /** Nobody writes this key, beside those of e2d. Reading a missing key is cheap. */
+  static final ByteSequence NO_KEY = ByteSequence.from("/_e2d/quorum", UTF_8);
+
+  /** As begin and end of a range, this means all keys to etcd. */
+  static final ByteSequence EVERYTHING = ByteSequence.from(new byte[1]);
+
+  /**
+   * Field 1 of the request, {@code linearizable}, which jetcd's protocol file is too old to
+   * contain. etcd 3.4 does not know it either and answers from its local list, which is no older
+   * than the linearizable read before it on the same member.
+   */
+  private static final MemberListRequest LINEARIZABLE_LIST =
+      MemberListRequest.newBuilder()
+          .setUnknownFields(
+              UnknownFieldSet.newBuilder()
+                  .addField(1, UnknownFieldSet.Field.newBuilder().addVarint(1).build())
+                  .build())
+          .build();
+
+  /** The alarm that jetcd's protocol file is too old to contain. */
+  private static final int CORRUPT = 2;
+
+  private final String operation;
+  private final String url;
+  private final ChannelPool channels;
+  private final Deadline deadline;
+
+  MemberCalls(String operation, String url, ChannelPool channels, Deadline deadline) {
+    this.operation = operation;
+    this.url = url;
+    this.channels = channels;
+    this.deadline = deadline;
+  }
+
+  /**
+   * Returns the member's status, which proves that it can be reached. jetcd's client hides the
+   * fields about quota and downgrade.
+   */
+  StatusResponse status() throws E2dException {
+    try {
+      StatusResponse status =
+          byStub(
+              ErrorCode.UNREACHABLE,
+              channel ->
+                  MaintenanceGrpc.newBlockingStub(channel)
+                      .status(StatusRequest.getDefaultInstance()));
+      channels.statuses().answered(url, status);
+      return status;
+    } catch (E2dException e) {
+      channels.statuses().failed(url);
+      throw e;
+    }
+  }
+
+  /**
+   * Reads through the quorum. The member has answered before, so a timeout means that there is no
+   * quorum.
+   */
+  GetResponse readThroughQuorum() throws E2dException {
+    return read(NO_KEY, GetOption.builder().withCountOnly(true).build());
+  }
+
+  /** Returns the current members, by a linearizable read, which jetcd's client lacks. */
+  List<Member> members() throws E2dException {
+    return byStub(
+            ErrorCode.NO_QUORUM,
+            channel -> ClusterGrpc.newBlockingStub(channel).memberList(LINEARIZABLE_LIST))
+        .getMembersList()
+        .stream()
+        .map(MemberCalls::member)
+        .toList();
+  }
+
+  /**
+   * Returns the members as this one knows them, by a local read. etcd 3.4 gives the same answer
+   * either way.
+   */
+  List<Member> knownMembers() throws E2dException {
+    return call(client -> client.getClusterClient().listMember()).getMembers().stream()
+        .map(MemberCalls::member)
+        .toList();
+  }
+
+  Member addLearner(String peerUrl) throws E2dException {
+    List<URI> peer = peer(peerUrl);
+    return member(call(client -> client.getClusterClient().addMember(peer, true)).getMember());
+  }
+
+  /** Changes a member's peer URL and returns the new list. */
+  MemberUpdateResponse readdress(long memberId, String peerUrl) throws E2dException {
+    List<URI> peer = peer(peerUrl);
+    return call(client -> client.getClusterClient().updateMember(memberId, peer));
+  }
+
+  private List<URI> peer(String peerUrl) throws E2dException {
+    try {
+      return List.of(new URI(peerUrl));
+    } catch (URISyntaxException e) {
+      throw new E2dException(
+          ErrorCode.FAILED, operation, url, "'" + peerUrl + "' is not a peer URL", e);
+    }
+  }
+
+  Member promote(long memberId) throws E2dException {
+    return call(client -> client.getClusterClient().promoteMember(memberId)).getMembers().stream()
+        .filter(member -> member.getId() == memberId)
+        .findFirst()
+        .map(MemberCalls::member)
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.NOT_FOUND, operation, url, url + ": the promoted member is gone"));
+  }
+
+  void moveLeader(long memberId) throws E2dException {
+    call(client -> client.getMaintenanceClient().moveLeader(memberId));
+  }
+
+  void defragment() throws E2dException {
+    call(client -> client.getMaintenanceClient().defragmentMember(MemberClient.TARGET));
+  }
+
+  /** Enables a downgrade, or ends it if the version is empty; succeeds if that is so already. */
+  StatusResponse downgrade(String version) throws E2dException {
+    return byStub(ErrorCode.NO_QUORUM, channel -> DowngradeCall.make(channel, version));
+  }
+
+  void remove(long memberId) throws E2dException {
+    call(client -> client.getClusterClient().removeMember(memberId));
+    try {
+      settle();
+    } catch (E2dException e) {
+      LOGGER.warn("{}: it is not certain yet that the removal is committed", url, e);
+    }
+  }
+
+  /**
+   * Adds one more entry without effect to the log. etcd records that an entry is committed together
+   * with the next one. A last voter that is killed before would wait forever for the vote of the
+   * member that it removed.
+   */
+  void settle() throws E2dException {
+    alarms();
+  }
+
+  /** Returns the active alarms. etcd writes the question to the log, too. */
+  private List<AlarmMember> alarms() throws E2dException {
+    return call(ErrorCode.NO_QUORUM, client -> client.getMaintenanceClient().listAlarms())
+        .getAlarms();
+  }
+
+  /** Raises or lifts an alarm. jetcd's client raises none, and cannot lift every one. */
+  private void alarm(int type, long memberId, boolean raised) throws E2dException {
+    AlarmRequest request =
+        AlarmRequest.newBuilder()
+            .setAction(
+                raised ? AlarmRequest.AlarmAction.ACTIVATE : AlarmRequest.AlarmAction.DEACTIVATE)
+            .setAlarmValue(type)
+            .setMemberID(memberId)
+            .build();
+    byStub(ErrorCode.NO_QUORUM, channel -> MaintenanceGrpc.newBlockingStub(channel).alarm(request));
+  }
+
+  /**
+   * Deactivates each alarm of a full database, but not beside an alarm CORRUPT: before etcd 3.6
+   * that one would lose its effect too.
+   */
+  void acceptWrites() throws E2dException {
+    List<AlarmMember> alarms = alarms();
+    if (alarms.stream().anyMatch(alarm -> alarm.getAlarmType() == AlarmType.UNRECOGNIZED)) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW, operation, url, url + " has the alarm CORRUPT too");
+    }
+    for (AlarmMember alarm : alarms) {
+      if (alarm.getAlarmType() == AlarmType.NOSPACE) {
+        alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, alarm.getMemberId(), false);
+      }
+    }
+  }
+
+  /**
+   * Lifts each alarm CORRUPT that is no fence. Before etcd 3.6, that ends the effect of an alarm
+   * NOSPACE until a member restarts, and then this member alone would refuse writes. So that alarm
+   * is lifted too; it returns with the next write if the database is still full.
+   */
+  void disarmCorruption(Set<Long> fences) throws E2dException {
+    for (AlarmMember alarm : alarms()) {
+      if (alarm.getAlarmType() == AlarmType.UNRECOGNIZED
+          && !EtcdStandby.isFence(alarm.getMemberId())) {
+        corruptionAlarm(alarm.getMemberId(), false);
+      }
+    }
+    if (fences.isEmpty()) {
+      acceptWrites();
+    }
+  }
+
+  /** Raises or lifts the alarm CORRUPT in the name of a member, which need not exist. */
+  void corruptionAlarm(long memberId, boolean raised) throws E2dException {
+    alarm(CORRUPT, memberId, raised);
+  }
+
+  /** Returns etcd's hash of the keys up to a revision, 0 for the newest; asks this member alone. */
+  HashKVResponse hash(long revision) throws E2dException {
+    return call(client -> client.getMaintenanceClient().hashKV(MemberClient.TARGET, revision));
+  }
+
+  /** Returns the number of keys at a revision; asks this member alone. */
+  long count(long revision) throws E2dException {
+    GetOption all =
+        GetOption.builder()
+            .withRange(EVERYTHING)
+            .withRevision(revision)
+            .withCountOnly(true)
+            .withSerializable(true)
+            .build();
+    return call(client -> client.getKVClient().get(EVERYTHING, all)).getCount();
+  }
+
+  /** Makes a call for which every version of etcd wants a user; asks this member alone. */
+  void showUser() throws E2dException {
+    GetOption local = GetOption.builder().withCountOnly(true).withSerializable(true).build();
+    call(client -> client.getKVClient().get(NO_KEY, local));
+  }
+
+  /** Reads one key through the quorum. */
+  GetResponse read(String key) throws E2dException {
+    return read(ByteSequence.from(key, UTF_8), GetOption.DEFAULT);
+  }
+
+  GetResponse read(ByteSequence key, GetOption option) throws E2dException {
+    return call(ErrorCode.NO_QUORUM, client -> client.getKVClient().get(key, option));
+  }
+
+  /** Commits the transaction that a function fills. */
+  TxnResponse transact(UnaryOperator<Txn> request) throws E2dException {
+    return call(client -> request.apply(client.getKVClient().txn()).commit());
+  }
+
+  /** Grants a lease of this duration. */
+  long grant(Duration life) throws E2dException {
+    return call(client -> client.getLeaseClient().grant(life.toSeconds())).getID();
+  }
+
+  /** Revokes a lease, which deletes the keys that are bound to it. */
+  void revoke(long lease) throws E2dException {
+    call(client -> client.getLeaseClient().revoke(lease));
+  }
+
+  /** Converts a member to the type of our API. */
+  private static Member member(io.etcd.jetcd.api.Member member) {
+    return new Member(
+        member.getID(),
+        member.getName(),
+        member.getPeerURLsList(),
+        member.getClientURLsList(),
+        member.getIsLearner());
+  }
+
+  private static Member member(io.etcd.jetcd.cluster.Member member) {
+    return new Member(
+        member.getId(),
+        member.getName(),
+        member.getPeerURIs().stream().map(URI::toString).toList(),
+        member.getClientURIs().stream().map(URI::toString).toList(),
+        member.isLearner());
+  }
+
+  private <T> T call(Function<Client, CompletableFuture<T>> rpc) throws E2dException {
+    return call(ErrorCode.UNREACHABLE, rpc);
+  }
+
+  private <T> T call(ErrorCode silence, Function<Client, CompletableFuture<T>> rpc)
+      throws E2dException {
+    return channels.call(operation, url, deadline, silence, member -> member.await(rpc));
+  }
+
+  private <T> T byStub(ErrorCode silence, Function<Channel, T> rpc) throws E2dException {
+    return channels.call(operation, url, deadline, silence, member -> rpc.apply(member.channel()));
+  }
+}

@@ -1,0 +1,250 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.client.EtcdUser;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+
+/**
+ * jetcd's client for one member, with its connection. It serves one caller at a time; any thread
+ * may close it.
+ *
+ * <p>jetcd's builder offers no deadlines, no options of sockets, and no channel for the generated
+ * stubs. So an interceptor sends its calls over a channel of {@link NettyTransport}, and the one
+ * that jetcd builds never connects.
+ */
+public final class MemberClient implements AutoCloseable {
+
+  /** Stands for this member wherever jetcd asks for an endpoint. It has no address. */
+  public static final String TARGET = "ip://member/";
+
+  /** A process that is later than this may have missed an answer. */
+  private static final Duration OWN_DELAY = Duration.ofMillis(500);
+
+  /** gRPC takes this for no limit. */
+  private static final long NEVER_IDLE_DAYS = 30;
+
+  private final ManagedChannel connection;
+  private final Channel channel;
+  private final Client jetcd;
+  private final boolean tls;
+  private volatile NioSocketChannel socket;
+  private volatile Channel route;
+  private volatile Optional<Deadline> deadline = Optional.empty();
+  private volatile boolean answered;
+
+  /**
+   * Resolves the member's name; the first call connects.
+   *
+   * @param lasting whether the connection stays open while it is not used
+   */
+  MemberClient(
+      NettyTransport transport,
+      Endpoint to,
+      PemFiles pem,
+      EtcdUser user,
+      Deadline limit,
+      boolean lasting)
+      throws IOException, E2dException {
+    tls = to.tls();
+    var builder = transport.channel(to, pem, limit, opened -> socket = opened);
+    connection = (lasting ? builder.idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS) : builder).build();
+    channel = ClientInterceptors.intercept(connection, user, this::limited);
+    route = channel;
+    jetcd =
+        Client.builder()
+            .target(TARGET)
+            .loadBalancerPolicy("pick_first")
+            .interceptor(this::routed)
+            .executorService(MoreExecutors.newDirectExecutorService())
+            .retryMaxAttempts(0)
+            .waitForReady(false)
+            .build();
+  }
+
+  private <Q, R> ClientCall<Q, R> routed(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel unused) {
+    return route.newCall(method, options);
+  }
+
+  /** Adds the deadline. Keys and values may be as large as etcd has accepted them. */
+  private <Q, R> ClientCall<Q, R> limited(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    CallOptions timed =
+        deadline
+            .filter(end -> options.getDeadline() == null)
+            .map(end -> options.withDeadlineAfter(end.leftNanos(), TimeUnit.NANOSECONDS))
+            .orElse(options);
+    boolean keys = KVGrpc.SERVICE_NAME.equals(method.getServiceName());
+    return next.newCall(method, keys ? timed.withMaxInboundMessageSize(Integer.MAX_VALUE) : timed);
+  }
+
+  /** Returns the channel for generated stubs, which make the calls that jetcd's client lacks. */
+  public Channel channel() {
+    return channel;
+  }
+
+  /** Starts a snapshot. Nothing else may be called later. */
+  synchronized void snapshot(SnapshotFlow flow) {
+    route = ClientInterceptors.intercept(channel, flow);
+    openJetcd().getMaintenanceClient().snapshot(flow);
+  }
+
+  private synchronized <T> CompletableFuture<T> start(Function<Client, CompletableFuture<T>> call) {
+    return call.apply(openJetcd());
+  }
+
+  /** A closed client of jetcd would build its channel again, and nobody would close that. */
+  private Client openJetcd() {
+    if (connection.isShutdown()) {
+      throw Status.UNAVAILABLE.withDescription(EtcdErrors.ENDED).asRuntimeException();
+    }
+    return jetcd;
+  }
+
+  /** Makes calls that all end at a deadline. */
+  <T> T until(Deadline end, Function<MemberClient, T> calls) {
+    deadline = Optional.of(end);
+    try {
+      T answer = calls.apply(this);
+      answered = true;
+      return answer;
+    } catch (StatusRuntimeException e) {
+      // The member knows the deadline too, and has several ways to say that it has passed.
+      throw (end.hasPassed() ? Status.DEADLINE_EXCEEDED : explained(e.getStatus()))
+          .asRuntimeException();
+    } finally {
+      deadline = Optional.empty();
+    }
+  }
+
+  /** Adds the likely cause if the first call on a connection with TLS has failed. */
+  Status explained(Status failure) {
+    return tls && !answered ? EtcdErrors.beforeFirstAnswer(failure) : failure;
+  }
+
+  /**
+   * Makes a call through jetcd, and waits for its answer.
+   *
+   * @throws StatusRuntimeException as a blocking stub does
+   */
+  public <T> T await(Function<Client, CompletableFuture<T>> call) {
+    try {
+      return start(call).get(deadline.orElseThrow().leftNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw EtcdErrors.ofJetcd(e.getCause()).asRuntimeException();
+    } catch (TimeoutException e) {
+      throw Status.DEADLINE_EXCEEDED.withCause(e).asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
+    }
+  }
+
+  /**
+   * Asks for the status without the user's token, and finds out whose fault a failure is. etcd
+   * refuses that without a look at its database if it wants a login. It refuses a watch too, but
+   * tells its revision then, which it has to read.
+   */
+  Reaction reaction(Duration time) {
+    Deadline punctual = Deadline.after(time.plus(OWN_DELAY));
+    CallOptions timed = CallOptions.DEFAULT.withDeadlineAfter(time.toNanos(), TimeUnit.NANOSECONDS);
+    try {
+      if (!tellsStatus(timed)) {
+        askForWatch(timed);
+      }
+      return Reaction.ANSWER;
+    } catch (StatusRuntimeException e) {
+      // The member knows the deadline too, and may end the call itself just before it.
+      boolean early = punctual.leftNanos() > OWN_DELAY.plus(time.dividedBy(10)).toNanos();
+      if (early || !isListening() || punctual.hasPassed()) {
+        return Reaction.UNKNOWN;
+      }
+      return isConnected() ? Reaction.STUCK : Reaction.SILENCE;
+    }
+  }
+
+  private boolean tellsStatus(CallOptions timed) {
+    try {
+      ClientCalls.blockingUnaryCall(
+          connection, MaintenanceGrpc.getStatusMethod(), timed, StatusRequest.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException e) {
+      if (isConnected() && EtcdErrors.isAnswer(e.getStatus())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Waits for the first answer. The watch ends at the deadline. */
+  private void askForWatch(CallOptions timed) {
+    WatchRequest request =
+        WatchRequest.newBuilder()
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder()
+                    .setKey(ByteString.copyFrom(MemberCalls.NO_KEY.getBytes())))
+            .build();
+    if (!ClientCalls.blockingServerStreamingCall(
+            connection, WatchGrpc.getWatchMethod(), timed, request)
+        .hasNext()) {
+      throw Status.UNAVAILABLE.withDescription(EtcdErrors.ENDED).asRuntimeException();
+    }
+  }
+
+  /** Whether the socket is connected, and the thread that reads from it is not held up. */
+  private boolean isListening() {
+    NioSocketChannel open = socket;
+    return open != null
+        && open.isActive()
+        && open.eventLoop().submit(() -> {}).awaitUninterruptibly(OWN_DELAY.toMillis());
+  }
+
+  boolean isConnected() {
+    return connection.getState(false) == ConnectivityState.READY;
+  }
+
+  boolean hasEnded() {
+    return connection.isTerminated();
+  }
+
+  boolean awaitEnd(Deadline end) throws InterruptedException {
+    return connection.awaitTermination(end.leftNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Ends its calls. What has not reached the member by now never will. */
+  @Override
+  public synchronized void close() {
+    connection.shutdownNow();
+    Optional.ofNullable(socket).ifPresent(NettyTransport::reset);
+    jetcd.close();
+  }
+}

@@ -1,0 +1,177 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.Promise;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.client.MemberChannels;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+
+/** The thread, the buffers and the settings that all connections to members share. */
+final class NettyTransport {
+  private static final Logger LOGGER = LoggerFactory.getLogger(NettyTransport.class);
+
+  /** The flow-control window: how much a member may send before more is read. */
+  static final int WINDOW = 1 << 20;
+
+  /** One pool that grows by 1 MiB. By default there are two larger ones for each processor. */
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
+
+  /** Firewalls forget connections that are silent for long. */
+  private static final long IDLE_SECONDS = 60;
+
+  private static final long RESET_SECONDS = 1;
+
+  private final EventLoopGroup loop = MemberChannels.eventLoop("e2d-etcd-client");
+
+  /**
+   * Prepares a gRPC channel that never repeats a call. Its callbacks must not block.
+   *
+   * @param sockets is told each socket that the channel opens
+   * @throws IOException if the host has no address
+   * @throws E2dException if the PEM files cannot be used
+   */
+  NettyChannelBuilder channel(
+      Endpoint to, PemFiles pem, Deadline deadline, Consumer<NioSocketChannel> sockets)
+      throws IOException, E2dException {
+    InetAddress[] addresses = MemberSockets.lookUp(to.target().host(), deadline);
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(target(to, addresses))
+            .eventLoopGroup(loop)
+            .channelFactory(
+                () -> {
+                  NioSocketChannel socket = new NioSocketChannel();
+                  sockets.accept(socket);
+                  return socket;
+                })
+            .withOption(ChannelOption.ALLOCATOR, BUFFERS)
+            .withOption(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                MemberSockets.connectMillis(deadline, addresses.length))
+            // Closing drops what is not sent yet, which would else arrive when a partition ends.
+            .withOption(ChannelOption.SO_LINGER, 0)
+            // Without a fixed window gRPC measures the bandwidth, with a ping for each message.
+            .flowControlWindow(WINDOW)
+            .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+            .directExecutor()
+            .disableRetry();
+    return to.tls() ? builder.sslContext(tls(pem)) : builder.usePlaintext();
+  }
+
+  /** Names a member and its addresses in the form of jetcd's resolver. */
+  private static String target(Endpoint to, InetAddress[] addresses) throws IOException {
+    String path =
+        Arrays.stream(addresses)
+            .map(address -> new HostPort(address.getHostAddress(), to.target().port()).toString())
+            .collect(Collectors.joining(",", "/", ""));
+    try {
+      return new URI("ip", to.name().toString(), path, null, null).toString();
+    } catch (URISyntaxException e) {
+      throw new IOException("cannot resolve " + to.name(), e);
+    }
+  }
+
+  /** Opens a connection whose HTTP/2 frames go to a handler; fails as {@link #channel}. */
+  NioSocketChannel frames(
+      Endpoint to, PemFiles pem, Deadline deadline, Http2ChannelDuplexHandler handler)
+      throws IOException, E2dException {
+    Optional<SslContext> tls = to.tls() ? Optional.of(tls(pem)) : Optional.empty();
+    NioSocketChannel socket = new NioSocketChannel(MemberSockets.connect(to.target(), deadline));
+    socket.config().setAllocator(BUFFERS);
+    tls.ifPresent(
+        context ->
+            socket
+                .pipeline()
+                .addLast(context.newHandler(BUFFERS, to.name().host(), to.name().port())));
+    Http2Settings settings = Http2Settings.defaultSettings().initialWindowSize(WINDOW);
+    socket
+        .pipeline()
+        .addLast(Http2FrameCodecBuilder.forClient().initialSettings(settings).build(), handler);
+    ChannelFuture registration = loop.register(socket).awaitUninterruptibly();
+    if (!registration.isSuccess()) {
+      throw new IOException("the connection ended", registration.cause());
+    }
+    return socket;
+  }
+
+  private static SslContext tls(PemFiles files) throws E2dException {
+    try {
+      return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+          .endpointIdentificationAlgorithm("HTTPS")
+          .trustManager(files.trust())
+          .keyManager(files.identity())
+          .build();
+    } catch (SSLException e) {
+      throw new E2dException(
+          ErrorCode.BAD_CONFIGURATION,
+          "etcd.connect",
+          files.cert(),
+          "TLS cannot use these files: " + e.getMessage(),
+          e);
+    }
+  }
+
+  /** Closes a socket at once. HTTP/2 and TLS would first wait until their last words are sent. */
+  static void reset(NioSocketChannel socket) {
+    if (!socket.isRegistered() && socket.isOpen()) {
+      // It has sent nothing yet, and gRPC closes it.
+      return;
+    }
+    try {
+      ChannelHandlerContext first = socket.pipeline().firstContext();
+      if (first != null && socket.isOpen()) {
+        first.close().awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
+      }
+      // Java tells the system only at the next turn of the event loop. A task waits for that turn
+      // only if the loop itself has scheduled it.
+      EventLoop loop = socket.eventLoop();
+      Promise<Void> turned = loop.newPromise();
+      loop.execute(
+          () -> {
+            var unused = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
+          });
+      turned.awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
+    } catch (RejectedExecutionException e) {
+      LOGGER.debug("the connection has ended with the event loop", e);
+    }
+  }
+
+  boolean hasEnded() {
+    return loop.isShuttingDown();
+  }
+
+  /** Ends the thread with all its connections; returns whether it ended in time. */
+  boolean end() {
+    return MemberChannels.end(loop);
+  }
+}

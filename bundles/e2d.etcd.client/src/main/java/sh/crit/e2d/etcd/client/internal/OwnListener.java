@@ -1,0 +1,61 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.Optional;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.client.MemberUrl;
+
+/**
+ * Where the etcd of this node listens. The node connects there if the advertised address belongs to
+ * a gateway or load balancer: many of them do not let a machine reach itself through them.
+ *
+ * @param advertised where others reach this etcd
+ * @param listener the same etcd, as this machine reaches it
+ */
+record OwnListener(HostPort advertised, HostPort listener) {
+  /** A node must reach its own etcd also while the name service hangs. */
+  private static final Duration LOOKUP = Duration.ofMillis(500);
+
+  /** Empty if one of the URLs is missing. */
+  static Optional<OwnListener> of(String advertisedUrl, String listenUrl) {
+    return MemberUrl.parse(advertisedUrl)
+        .map(url -> new HostPort(url.host(), url.port()))
+        .flatMap(
+            advertised ->
+                MemberUrl.parse(listenUrl)
+                    .map(url -> new HostPort(reachable(url.host()), url.port()))
+                    .map(listener -> new OwnListener(advertised, listener)));
+  }
+
+  private static String reachable(String host) {
+    return switch (host) {
+      case "0.0.0.0" -> "127.0.0.1";
+      case "::" -> "::1";
+      default -> host;
+    };
+  }
+
+  /** Returns the endpoint, with this listener as its target if it can only be reached there. */
+  Endpoint applyTo(Endpoint endpoint) {
+    return endpoint.name().equals(advertised) && !isOfThisMachine(advertised.host())
+        ? new Endpoint(advertised, listener, endpoint.tls())
+        : endpoint;
+  }
+
+  private static boolean isOfThisMachine(String host) {
+    try {
+      InetAddress address = MemberSockets.lookUp(host, Deadline.after(LOOKUP))[0];
+      return address.isAnyLocalAddress()
+          || address.isLoopbackAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

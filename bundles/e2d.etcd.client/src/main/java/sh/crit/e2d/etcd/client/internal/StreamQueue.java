@@ -1,0 +1,49 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Hands the parts of a stream from the event loop to one reader. Flow control limits its size. */
+final class StreamQueue<T> {
+  private final BlockingQueue<Optional<T>> parts = new LinkedBlockingQueue<>();
+  private final AtomicReference<Status> end = new AtomicReference<>();
+  private boolean drained;
+
+  void add(T part) {
+    parts.add(Optional.of(part));
+  }
+
+  /** Ends the stream after the parts so far. Only the first status counts. */
+  void end(Status status) {
+    end.compareAndSet(null, status);
+    parts.add(Optional.empty());
+  }
+
+  /**
+   * Waits for the next part; empty at the regular end.
+   *
+   * @throws StatusRuntimeException at any other end, after too long a silence, or when interrupted
+   */
+  Optional<T> take(Duration silence) {
+    try {
+      Optional<T> part =
+          drained
+              ? Optional.empty()
+              : Optional.ofNullable(parts.poll(silence.toNanos(), TimeUnit.NANOSECONDS))
+                  .orElseThrow(Status.DEADLINE_EXCEEDED::asRuntimeException);
+      drained = part.isEmpty();
+      if (drained && !end.get().isOk()) {
+        throw end.get().asRuntimeException();
+      }
+      return part;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
+    }
+  }
+}

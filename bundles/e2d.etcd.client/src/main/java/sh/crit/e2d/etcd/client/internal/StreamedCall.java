@@ -1,0 +1,127 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import java.io.EOFException;
+import java.io.IOException;
+import java.time.Duration;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/**
+ * A call whose answers are read field by field, so that they may be larger than the heap. jetcd and
+ * gRPC hold each message as a whole, and etcd puts a revision of any size into one. It has its own
+ * connection. One thread at a time.
+ */
+public final class StreamedCall implements AutoCloseable {
+
+  private final String operation;
+  private final String url;
+  private final AnswerBytes answers;
+  private final CodedInputStream fields;
+  private boolean inMessage;
+  private int outerLimit;
+
+  /** Reads the value of a field. */
+  public interface Reading<T> {
+    T from(CodedInputStream fields) throws IOException;
+  }
+
+  private StreamedCall(String operation, String url, AnswerBytes answers) {
+    this.operation = operation;
+    this.url = url;
+    this.answers = answers;
+    this.fields = CodedInputStream.newInstance(answers);
+  }
+
+  /**
+   * Sends the only request of a call; returns before any answer.
+   *
+   * @param silence how long to wait for data, now and later
+   */
+  public static StreamedCall open(
+      String operation,
+      String url,
+      ChannelPool channels,
+      MethodDescriptor<?, ?> method,
+      MessageLite request,
+      Duration silence)
+      throws E2dException {
+    try {
+      return new StreamedCall(operation, url, channels.stream(url, method, request, silence));
+    } catch (IOException e) {
+      throw EtcdErrors.of(operation, url, e);
+    }
+  }
+
+  /** From now on, waits for data without a limit. */
+  public void waitForEver() {
+    answers.waitForEver();
+  }
+
+  /** Whether a message has begun and not ended. */
+  public boolean inMessage() {
+    return inMessage;
+  }
+
+  /**
+   * Moves to the next field, if necessary in the next message. The caller then reads or skips it.
+   *
+   * @return its tag; 0 at the end of each message
+   * @throws E2dException UNREACHABLE also at the regular end of the call
+   */
+  public int nextTag() throws E2dException {
+    return read(
+        in -> {
+          if (!inMessage) {
+            begin();
+          }
+          int tag = in.readTag();
+          if (tag == 0) {
+            if (in.getBytesUntilLimit() != 0) {
+              throw new EOFException();
+            }
+            in.popLimit(outerLimit);
+            inMessage = false;
+          }
+          return tag;
+        });
+  }
+
+  private void begin() throws IOException {
+    fields.resetSizeCounter();
+    if (fields.isAtEnd()) {
+      throw new EOFException();
+    }
+    if (fields.readRawByte() != 0) {
+      throw new IOException("the answer is compressed");
+    }
+    int length = Integer.reverseBytes(fields.readRawLittleEndian32());
+    fields.resetSizeCounter();
+    outerLimit = fields.pushLimit(length);
+    inMessage = true;
+  }
+
+  /** Reads the value of the current field. */
+  public <T> T read(Reading<T> reading) throws E2dException {
+    try {
+      return reading.from(fields);
+    } catch (IOException e) {
+      throw EtcdErrors.of(operation, url, e);
+    } catch (StatusRuntimeException e) {
+      throw EtcdErrors.of(operation, url, e, ErrorCode.UNREACHABLE);
+    }
+  }
+
+  /** Skips the value of the current field. */
+  public void skip(int tag) throws E2dException {
+    read(in -> in.skipField(tag));
+  }
+
+  @Override
+  public void close() {
+    answers.close();
+  }
+}

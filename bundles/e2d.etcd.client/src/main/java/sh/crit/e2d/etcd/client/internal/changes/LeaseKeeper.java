@@ -1,0 +1,221 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
+import io.grpc.Channel;
+import io.grpc.stub.StreamObserver;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.DelayQueue;
+import java.util.concurrent.Delayed;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+
+/**
+ * Keeps leases alive: each is renewed after a third of its time to live. If there are too many,
+ * those that expire first go first.
+ *
+ * <p>There may be very many leases. At each renewal etcd confirms that it is still the leader, and
+ * it handles the renewals of one call one after the other, so several calls share the work. Each
+ * call has one renewal under way at a time, because queued ones take memory and delay urgent ones.
+ * jetcd's client has only one call for all leases.
+ */
+final class LeaseKeeper implements AutoCloseable {
+  static final int CALLS = 64;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(LeaseKeeper.class);
+  private static final long PERIOD_MILLIS = 100;
+
+  /** After a failed renewal, a lease counts as having this much time left. */
+  private static final long RETRY_SECONDS = 1;
+
+  private final Set<Long> leases = ConcurrentHashMap.newKeySet();
+  private final DelayQueue<Renewal> renewals = new DelayQueue<>();
+
+  /** Leases by the time of their next renewal; used by this object's thread alone. */
+  private final PriorityQueue<Renewal> due =
+      new PriorityQueue<>(Comparator.comparingLong(Renewal::end));
+
+  private final List<Call> calls;
+  private final Runnable hangUp;
+  private final LongSupplier nanos;
+  private final ScheduledThreadPoolExecutor thread;
+  private volatile boolean failed;
+
+  /**
+   * Keeps no lease yet.
+   *
+   * @param hangUp closes the channel, which ends its calls
+   * @param nanos a monotonic clock
+   */
+  LeaseKeeper(Channel channel, Runnable hangUp, LongSupplier nanos) {
+    this.hangUp = hangUp;
+    this.nanos = nanos;
+    thread =
+        new ScheduledThreadPoolExecutor(
+            1,
+            DaemonThreads.named("e2d-lease-keeper"),
+            // Answers may arrive after close.
+            new ThreadPoolExecutor.DiscardPolicy());
+    calls = Stream.generate(() -> new Call(channel)).limit(CALLS).toList();
+    Future<?> unused =
+        thread.scheduleAtFixedRate(this::keep, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  boolean has(long lease) {
+    return leases.contains(lease);
+  }
+
+  /** Whether all leases that it keeps alive are among these. */
+  boolean hasOnly(List<Long> existing) {
+    return existing.stream().filter(leases::contains).count() == leases.size();
+  }
+
+  /** Whether a call has ended. It is made again, but the channel may be of no use any more. */
+  boolean hasFailed() {
+    return failed;
+  }
+
+  /** Keeps a lease alive whose remaining time is unknown. */
+  void add(long lease) {
+    add(lease, 0);
+  }
+
+  /** Keeps a lease alive that was just granted. */
+  void add(long lease, long ttlSeconds) {
+    leases.add(lease);
+    renewals.add(Renewal.of(lease, ttlSeconds, nanos));
+  }
+
+  /** Stops renewing a lease; must be called before the lease is revoked. */
+  void remove(long lease) {
+    leases.remove(lease);
+  }
+
+  /** Runs on this object's thread alone. */
+  private void keep() {
+    try {
+      renewals.drainTo(due);
+      for (Call call : calls) {
+        while (call.free && !due.isEmpty()) {
+          long lease = due.remove().lease();
+          if (has(lease)) {
+            call.renew(lease);
+          }
+        }
+      }
+    } catch (RuntimeException | Error e) {
+      // An escaping failure would end the periodic task. A renewal may be lost, so it is reported.
+      failed = true;
+      LOGGER.debug("leases cannot be kept alive", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    try {
+      if (thread.awaitTermination(1, TimeUnit.SECONDS)) {
+        calls.forEach(Call::end);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      hangUp.run();
+    }
+  }
+
+  /**
+   * When a lease must be renewed, by the keeper's clock.
+   *
+   * @param at the earliest time
+   * @param end when the lease expires
+   */
+  private record Renewal(long lease, long at, long end, LongSupplier nanos) implements Delayed {
+    static Renewal of(long lease, long ttlSeconds, LongSupplier nanos) {
+      long now = nanos.getAsLong();
+      long ttl = TimeUnit.SECONDS.toNanos(ttlSeconds);
+      return new Renewal(lease, now + ttl / 3, now + ttl, nanos);
+    }
+
+    @Override
+    public long getDelay(TimeUnit unit) {
+      return unit.convert(at - nanos.getAsLong(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public int compareTo(Delayed other) {
+      return Long.signum(at - ((Renewal) other).at);
+    }
+  }
+
+  private final class Call implements StreamObserver<LeaseKeepAliveResponse> {
+    private final Channel channel;
+    private StreamObserver<LeaseKeepAliveRequest> requests;
+    private volatile boolean free = true;
+    private volatile boolean ended;
+    private volatile long renewing;
+
+    Call(Channel channel) {
+      this.channel = channel;
+      requests = LeaseGrpc.newStub(channel).leaseKeepAlive(this);
+    }
+
+    void renew(long lease) {
+      free = false;
+      renewing = lease;
+      if (ended) {
+        ended = false;
+        requests = LeaseGrpc.newStub(channel).leaseKeepAlive(this);
+      }
+      requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+    }
+
+    @Override
+    public void onNext(LeaseKeepAliveResponse answer) {
+      if (answer.getTTL() > 0) {
+        renewals.add(Renewal.of(answer.getID(), answer.getTTL(), nanos));
+      } else if (has(answer.getID())) {
+        LOGGER.debug("lease {} has expired although it was kept alive", answer.getID());
+      }
+      free = true;
+      thread.execute(LeaseKeeper.this::keep);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      LOGGER.debug("a call that keeps leases alive has failed", failure);
+      onCompleted();
+    }
+
+    /** etcd ends the call when it is busy with one request for five seconds. */
+    @Override
+    public void onCompleted() {
+      failed = true;
+      if (!free) {
+        renewals.add(Renewal.of(renewing, RETRY_SECONDS, nanos));
+      }
+      ended = true;
+      free = true;
+    }
+
+    void end() {
+      try {
+        requests.onCompleted();
+      } catch (IllegalStateException e) {
+        LOGGER.debug("the call has already ended", e);
+      }
+    }
+  }
+}

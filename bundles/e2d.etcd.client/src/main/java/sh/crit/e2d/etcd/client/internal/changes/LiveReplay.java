@@ -1,0 +1,164 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.LeaseOption;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+
+/** Replays changes in an etcd, with one transaction for each revision. */
+final class LiveReplay implements Replay {
+  /** So many leases are granted before those without keys are first revoked. */
+  static final int FEW_LEASES = 1000;
+
+  private final UnaryCalls calls;
+  private final LeaseKeeper keeper;
+  private final Set<Long> granted = new LinkedHashSet<>();
+  private final Map<Long, Long> ttls = new HashMap<>();
+  private int sweepAt = FEW_LEASES;
+
+  private LiveReplay(UnaryCalls calls, LeaseKeeper keeper) {
+    this.calls = calls;
+    this.keeper = keeper;
+  }
+
+  /** Starts a replay; existing leases are kept alive from now on. */
+  static LiveReplay begin(UnaryCalls calls) throws E2dException {
+    LeaseKeeper keeper = calls.keeper();
+    try {
+      calls.leases().list().forEach(keeper::add);
+      return new LiveReplay(calls, keeper);
+    } catch (E2dException e) {
+      keeper.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void keepEverything() {
+    sweepAt = Integer.MAX_VALUE;
+  }
+
+  @Override
+  public void grant(long lease, long ttlSeconds) throws E2dException {
+    if (keeper.has(lease)) {
+      return;
+    }
+    calls.leases().grant(lease, ttlSeconds);
+    keeper.add(lease, ttlSeconds);
+    granted.add(lease);
+    ttls.put(lease, ttlSeconds);
+  }
+
+  /** A lease that was granted anew has lost its keys before, so revoking it makes no revision. */
+  @Override
+  public void regrant(long lease, long ttlSeconds) throws E2dException {
+    if (keeper.has(lease) && !ttls.containsKey(lease)) {
+      ttls.put(lease, calls.leases().describe(lease, LeaseOption.DEFAULT).getGrantedTTL());
+    }
+    if (keeper.has(lease) && ttls.get(lease) != ttlSeconds && isUnused(lease)) {
+      keeper.remove(lease);
+      SlowRequest.revoke(calls, lease);
+    }
+    grant(lease, ttlSeconds);
+  }
+
+  @Override
+  public long apply(Revision revision) throws E2dException {
+    Optional<EndedLease> ended =
+        RevisionEncoder.isLarge(revision.changes())
+            ? EndedLease.of(revision.changes(), calls)
+            : Optional.empty();
+    long reached = ended.isPresent() ? revoke(ended.get()) : transact(revision);
+    if (granted.size() > sweepAt) {
+      sweep();
+    }
+    return reached;
+  }
+
+  /**
+   * Revokes the leases that it has granted and that have no keys any more, which makes no revision.
+   * Clients may use a new lease for each write, and all of them could not be kept alive.
+   */
+  private void sweep() throws E2dException {
+    for (Iterator<Long> rest = granted.iterator(); rest.hasNext(); ) {
+      long lease = rest.next();
+      if (isUnused(lease)) {
+        rest.remove();
+        ttls.remove(lease);
+        keeper.remove(lease);
+        SlowRequest.revoke(calls, lease);
+      }
+    }
+    sweepAt = 2 * granted.size() + FEW_LEASES;
+  }
+
+  /** One that has run out is left to {@link #hasLostLease}. */
+  private boolean isUnused(long lease) throws E2dException {
+
+    try {
+      LeaseTimeToLiveResponse answer =
+          calls.leases().describe(lease, LeaseOption.builder().withAttachedKeys().build());
+      return answer.getKeys().isEmpty() && answer.getTTL() >= 0;
+    } catch (E2dException e) {
+      if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+        throw e;
+      }
+      // It has more keys than fit a message.
+      return false;
+    }
+  }
+
+  private long transact(Revision revision) throws E2dException {
+    ChangeRequest request = new ChangeRequest();
+    RevisionEncoder encoder =
+        new RevisionEncoder(revision.changes(), change -> true, calls, request).comparingCreation();
+    if (!encoder.encode(RevisionEncoder.MAX_BYTES)) {
+      throw failure(ErrorCode.FAILED, revision, "needs a larger heap; raise -Xmx in E2D_JAVA_OPTS");
+    }
+    ChangeRequest.Answer answer;
+    try {
+      answer = request.send(calls);
+    } catch (E2dException e) {
+      return SlowRequest.await(calls, e, reached -> reached >= revision.number());
+    }
+    if (!answer.succeeded() || answer.deleted() != encoder.deletions()) {
+      throw failure(
+          ErrorCode.PRECONDITION_FAILED,
+          revision,
+          "does not follow the last revision of this etcd");
+    }
+    return answer.revision();
+  }
+
+  /** Grants the lease again, because a client may have deleted its keys and kept it. */
+  private long revoke(EndedLease lease) throws E2dException {
+    keeper.remove(lease.id());
+    long reached = SlowRequest.revoke(calls, lease.id());
+    grant(lease.id(), lease.seconds());
+    return reached;
+  }
+
+  private E2dException failure(ErrorCode code, Revision revision, String why) {
+    return new E2dException(
+        code, "etcd.replay", calls.url(), "revision " + revision.number() + " " + why);
+  }
+
+  @Override
+  public boolean hasLostLease() throws E2dException {
+    return !keeper.hasOnly(calls.leases().list());
+  }
+
+  @Override
+  public void close() {
+    keeper.close();
+  }
+}

@@ -1,0 +1,282 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.Compare.CompareResult;
+import io.etcd.jetcd.api.Compare.CompareTarget;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.SpooledChanges;
+
+/**
+ * Turns the changes of one revision back into a transaction that makes exactly these changes, in
+ * their order. Its conditions prove that the etcd has the recorded history. With {@link Shortcuts}
+ * it is about as small as the request of the client was.
+ *
+ * <p>etcd refuses a transaction that puts and deletes one key, except in two forms. Only these can
+ * have made such a revision, and both are used here:
+ *
+ * <ul>
+ *   <li>A put and then a deletion, each in a nested transaction.
+ *   <li>A deletion of a range without an end, and then a put. So a key that is deleted and put
+ *       again was deleted together with all keys after it.
+ * </ul>
+ */
+final class RevisionEncoder {
+  static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+  /** As the end of a range, this means that it has none. */
+  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  /** No request gets much larger than this; a revision that needs more cannot be applied. */
+  static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  /** A revision of more changes or bytes is large. */
+  private static final int FEW_CHANGES = 256;
+
+  private static final int FEW_BYTES = 2 << 20;
+
+  /** etcd is asked about this many changes or bytes at once. */
+  private static final int WINDOW_CHANGES = 1000;
+
+  private static final int WINDOW_BYTES = 512 << 10;
+
+  private final List<Change> changes;
+  private final Predicate<Change> wanted;
+  private final boolean large;
+  private final NavigableSet<ByteString> barriers = new TreeSet<>(ORDER);
+
+  /** The keys that are both put and deleted, and those of them that were changed or put so far. */
+  private final Set<ByteString> repeated = new HashSet<>();
+
+  private final Set<ByteString> changed = new HashSet<>();
+  private final Set<ByteString> written = new HashSet<>();
+  private final Shortcuts shortcuts;
+  private final ChangeRequest request;
+  private boolean comparesCreation;
+  private int leasesWanted;
+  private long deletions;
+  private boolean deletes;
+
+  /** The deletions that are not in the request yet. */
+  private ByteString first;
+
+  private ByteString last;
+  private long keys;
+  private boolean endless;
+  private boolean existed;
+
+  /**
+   * Prepares to add a revision to a request.
+   *
+   * @param wanted whether a change is to be made
+   */
+  RevisionEncoder(
+      List<Change> changes, Predicate<Change> wanted, UnaryCalls calls, ChangeRequest request) {
+    this.changes = changes;
+    this.wanted = wanted;
+    this.large = isLarge(changes);
+    this.shortcuts = new Shortcuts(calls, barriers);
+    this.request = request;
+    if (changes.size() > 1 && changes.stream().anyMatch(Delete.class::isInstance)) {
+      changes.stream().filter(wanted).filter(Put.class::isInstance).forEach(this::notePut);
+    }
+    if (!barriers.isEmpty()) {
+      changes.stream().filter(wanted).filter(Delete.class::isInstance).forEach(this::noteDelete);
+    }
+  }
+
+  private void notePut(Change put) {
+    barriers.add(string(put.key()));
+  }
+
+  private void noteDelete(Change delete) {
+    ByteString key = string(delete.key());
+    if (barriers.contains(key)) {
+      repeated.add(key);
+    }
+  }
+
+  static boolean isLarge(List<Change> changes) {
+    return changes.size() > FEW_CHANGES
+        || changes.stream().mapToLong(SpooledChanges::weight).sum() > FEW_BYTES;
+  }
+
+  /** Also demands the recorded revision of creation, for an etcd with the same revisions. */
+  RevisionEncoder comparingCreation() {
+    comparesCreation = true;
+    return this;
+  }
+
+  /** Lets no range span these keys, because keys that the revision does not know may be there. */
+  RevisionEncoder sparing(List<ByteString> others) {
+    barriers.addAll(others);
+    return this;
+  }
+
+  /** Reads some of the keys before it deletes them, without their values, to tell their leases. */
+  RevisionEncoder readingLeases(int most) {
+    leasesWanted = most;
+    return this;
+  }
+
+  /** The number of keys that the request must delete. */
+  long deletions() {
+    return deletions;
+  }
+
+  /**
+   * Adds the changes to the request.
+   *
+   * @return false, and the request is useless, if it gets larger than the limit
+   */
+  boolean encode(long limit) throws E2dException {
+    List<Change> window = new ArrayList<>();
+    Iterator<Change> rest = changes.iterator();
+    while (rest.hasNext() && request.bytes() <= limit) {
+      int begin = window.size();
+      fill(window, rest);
+      BitSet shortened = large ? shortcuts.find(window) : new BitSet();
+      if (large && begin == 0 && !window.isEmpty() && window.get(0) instanceof Put put) {
+        shortened.set(0, shortcuts.keepsValue(put));
+      }
+      for (int i = begin; i < window.size(); i++) {
+        add(window.get(i), shortened.get(i));
+      }
+      window.subList(0, Math.max(0, window.size() - 1)).clear();
+    }
+    endDeletions();
+    return !rest.hasNext() && (request.bytes() <= limit || changes.size() == 1);
+  }
+
+  private void fill(List<Change> window, Iterator<Change> rest) {
+    long bytes = 0;
+    while (rest.hasNext() && window.size() < WINDOW_CHANGES && bytes < WINDOW_BYTES) {
+      Change change = rest.next();
+      if (wanted.test(change)) {
+        window.add(change);
+        bytes += SpooledChanges.weight(change);
+      }
+    }
+  }
+
+  private void add(Change change, boolean shortened) throws E2dException {
+    ByteString key = string(change.key());
+    if (change instanceof Put put) {
+      endDeletions();
+      put(key, put, shortened);
+      return;
+    }
+    deletions++;
+    boolean untouched = touch(key);
+    // After a range without an end, no greater key is left that another operation could delete.
+    if (keys > 0 && (endless ? ORDER.compare(last, key) < 0 : shortened)) {
+      last = key;
+      keys++;
+      return;
+    }
+    endDeletions();
+    existed = untouched;
+    first = key;
+    last = key;
+    keys = 1;
+    endless = repeated.contains(key) && !written.contains(key);
+  }
+
+  /** Returns whether this is the first change of a key; conditions see the state before all. */
+  private boolean touch(ByteString key) {
+    return !repeated.contains(key) || changed.add(key);
+  }
+
+  private void put(ByteString key, Put put, boolean sameValue) {
+    if (touch(key)) {
+      request.onlyIf(equal(key, CompareTarget.VERSION).setVersion(put.version() - 1));
+      if (comparesCreation && put.version() > 1) {
+        request.onlyIf(equal(key, CompareTarget.CREATE).setCreateRevision(put.created()));
+      }
+    }
+    if (repeated.contains(key)) {
+      written.add(key);
+    }
+    PutRequest.Builder operation = PutRequest.newBuilder().setKey(key).setLease(put.lease());
+    if (sameValue) {
+      operation.setIgnoreValue(true);
+    } else {
+      operation.setValue(string(put.value()));
+    }
+    then(key, RequestOp.newBuilder().setRequestPut(operation));
+  }
+
+  private void endDeletions() throws E2dException {
+    if (keys == 0) {
+      return;
+    }
+    Shortcuts.Span span;
+    if (endless) {
+      span = new Shortcuts.Span(first, ZERO);
+    } else {
+      span = large ? shortcuts.span(first, last, keys) : Shortcuts.exactly(first, last);
+    }
+    // A span that spares long keys was counted. The first deletion always has its condition.
+    boolean spelt = span.begin().equals(first) || !deletes;
+    deletes = true;
+    if (spelt && existed) {
+      request.onlyIf(
+          equal(first, CompareTarget.VERSION).setResult(CompareResult.GREATER).setVersion(0));
+    }
+    if (spelt && leasesWanted > 0) {
+      leasesWanted--;
+      request.then(leaseOf(first));
+    }
+    then(
+        first,
+        RequestOp.newBuilder()
+            .setRequestDeleteRange(
+                DeleteRangeRequest.newBuilder().setKey(span.begin()).setRangeEnd(span.end())));
+    keys = 0;
+  }
+
+  private void then(ByteString key, RequestOp.Builder operation) {
+    request.then(
+        repeated.contains(key)
+            ? RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(operation))
+            : operation);
+  }
+
+  /** Reads a key without its value. Unless it sorts by value, etcd 3.7 omits the lease too. */
+  static RequestOp.Builder leaseOf(ByteString key) {
+    return RequestOp.newBuilder()
+        .setRequestRange(
+            RangeRequest.newBuilder()
+                .setKey(key)
+                .setKeysOnly(true)
+                .setSortTarget(RangeRequest.SortTarget.VALUE));
+  }
+
+  static Compare.Builder equal(ByteString key, CompareTarget target) {
+    return Compare.newBuilder().setKey(key).setTarget(target).setResult(CompareResult.EQUAL);
+  }
+
+  static ByteString string(Bytes bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes.toArray());
+  }
+}

@@ -1,0 +1,160 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableSet;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+
+/**
+ * Asks an etcd, before a large revision is applied to it, which changes need not be spelt out. A
+ * small request makes a large revision in two ways: it deletes a range, or it puts keys again with
+ * the values that they have.
+ *
+ * <p>Ranges are counted, which only reads etcd's index. They are never listed page by page, because
+ * etcd walks the whole rest of a range for each page.
+ *
+ * @param barriers keys that no range may span
+ */
+record Shortcuts(UnaryCalls calls, NavigableSet<ByteString> barriers) {
+
+  /** A shorter value is not worth a question. */
+  private static final int SHORT_VALUE = 32;
+
+  /** Bounds of ranges up to this length are used as they are. */
+  private static final int SHORT_KEY = 256;
+
+  /** A range of keys without its end; a single key if the end is empty. */
+  record Span(ByteString begin, ByteString end) {}
+
+  /**
+   * Finds the deletions that extend the range of the change before them, and the puts that keep
+   * their value.
+   *
+   * @param changes neighbours; the first one is only the predecessor of the second
+   * @return their indexes
+   */
+  BitSet find(List<Change> changes) throws E2dException {
+    BitSet found = new BitSet();
+    List<Integer> asked = new ArrayList<>();
+    List<Op> questions = new ArrayList<>();
+    int ranges = 0;
+    for (int i = 1; i < changes.size(); i++) {
+      if (mayExtend(changes.get(i - 1), changes.get(i))) {
+        ranges++;
+        asked.add(i);
+        questions.add(count(key(changes.get(i - 1)), key(changes.get(i))));
+      } else if (changes.get(i) instanceof Put put && mayKeepValue(put)) {
+        asked.add(i);
+        questions.add(hasValue(put));
+      }
+    }
+    if (ranges > 1
+        && ranges == changes.size() - 1
+        && counted(key(changes.get(0)), key(changes.get(ranges))) == ranges) {
+      found.set(1, changes.size());
+    } else if (!asked.isEmpty()) {
+      TxnResponse answers =
+          calls.call(
+              client -> client.getKVClient().txn().Then(questions.toArray(Op[]::new)).commit());
+      Iterator<GetResponse> counts = answers.getGetResponses().iterator();
+      Iterator<TxnResponse> comparisons = answers.getTxnResponses().iterator();
+      for (int i : asked) {
+        found.set(
+            i,
+            changes.get(i) instanceof Put
+                ? comparisons.next().isSucceeded()
+                : counts.next().getCount() == 1);
+      }
+    }
+    return found;
+  }
+
+  /** Whether a put keeps the value of its key. */
+  boolean keepsValue(Put put) throws E2dException {
+    return find(List.of(put, put)).get(1);
+  }
+
+  private static boolean mayKeepValue(Put put) {
+    return put.version() > 1 && put.value().size() > SHORT_VALUE;
+  }
+
+  private boolean mayExtend(Change before, Change change) {
+    if (!(before instanceof Delete && change instanceof Delete)) {
+      return false;
+    }
+    ByteString first = key(before);
+    ByteString second = key(change);
+    return RevisionEncoder.ORDER.compare(first, second) < 0
+        && barriers.subSet(first, true, second, true).isEmpty();
+  }
+
+  /**
+   * A range of exactly these neighbours. Its bounds are short where the keys are long, as those of
+   * the client may have been.
+   */
+  Span span(ByteString first, ByteString last, long keys) throws E2dException {
+    int longest = Math.max(first.size(), last.size());
+    for (int length = SHORT_KEY; length < longest / 2; length *= 4) {
+      ByteString begin = first.substring(0, Math.min(length, first.size()));
+      ByteString end = last.size() <= length ? after(last) : afterPrefix(last, length);
+      if (!end.isEmpty() && barriers.subSet(begin, end).isEmpty() && counted(begin, end) == keys) {
+        return new Span(begin, end);
+      }
+    }
+    return exactly(first, last);
+  }
+
+  static Span exactly(ByteString first, ByteString last) {
+    return new Span(first, first.equals(last) ? ByteString.EMPTY : after(last));
+  }
+
+  private static ByteString after(ByteString key) {
+    return key.concat(RevisionEncoder.ZERO);
+  }
+
+  /** The first key after all that share a prefix with this one; empty if there is none. */
+  private static ByteString afterPrefix(ByteString key, int length) {
+    byte[] bytes = key.substring(0, length).toByteArray();
+    for (int i = length - 1; i >= 0; i--) {
+      if (++bytes[i] != 0) {
+        return ByteString.copyFrom(bytes, 0, i + 1);
+      }
+    }
+    return ByteString.EMPTY;
+  }
+
+  private long counted(ByteString begin, ByteString end) throws E2dException {
+    return calls.get(begin, countUpTo(end)).getCount();
+  }
+
+  private static Op count(ByteString begin, ByteString end) {
+    return Op.get(ByteSequence.from(begin), countUpTo(end).build());
+  }
+
+  private static GetOption.Builder countUpTo(ByteString end) {
+    return GetOption.builder().withRange(ByteSequence.from(end)).withCountOnly(true);
+  }
+
+  private static Op hasValue(Put put) {
+    ByteSequence value = ByteSequence.from(put.value().toArray());
+    Cmp same = new Cmp(ByteSequence.from(key(put)), Cmp.Op.EQUAL, CmpTarget.value(value));
+    return Op.txn(new Cmp[] {same}, new Op[0], new Op[0]);
+  }
+
+  private static ByteString key(Change change) {
+    return RevisionEncoder.string(change.key());
+  }
+}

@@ -1,0 +1,71 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import io.etcd.jetcd.options.GetOption;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+
+/**
+ * Waits for a large request in an etcd that has no other writer. etcd reports a timeout after seven
+ * seconds, and goes on with the request.
+ */
+final class SlowRequest {
+
+  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+  /** An etcd that answers for so long without the effect of a request has dropped it. */
+  private static final long DROPPED_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private SlowRequest() {}
+
+  /** Tells whether a request has had its effect. */
+  interface Effect {
+    boolean isThere(long revision) throws E2dException;
+  }
+
+  /** Revokes a lease with any number of keys; returns the revision after that. */
+  static long revoke(UnaryCalls calls, long lease) throws E2dException {
+
+    try {
+      return calls.leases().revoke(lease);
+    } catch (E2dException e) {
+      return await(calls, e, revision -> !calls.leases().list().contains(lease));
+    }
+  }
+
+  /**
+   * Waits for the effect of a request that has failed, at most for the deadline of the calls.
+   *
+   * @param failure is thrown again unless it is a timeout and the effect follows
+   * @return the revision with the effect
+   */
+  static long await(UnaryCalls calls, E2dException failure, Effect effect) throws E2dException {
+    long begin = System.nanoTime();
+    long idleSince = begin;
+    while (failure.code() == ErrorCode.NO_QUORUM
+        && System.nanoTime() - begin < calls.deadline().toNanos()
+        && System.nanoTime() - idleSince < DROPPED_NANOS) {
+      try {
+        if (effect.isThere(revision(calls))) {
+          return revision(calls);
+        }
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.NO_QUORUM) {
+          throw e;
+        }
+        idleSince = System.nanoTime();
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    throw failure;
+  }
+
+  /** Is answered when all that etcd has committed is applied. */
+  private static long revision(UnaryCalls calls) throws E2dException {
+    return calls
+        .get(RevisionEncoder.ZERO, GetOption.builder().withCountOnly(true))
+        .getHeader()
+        .getRevision();
+  }
+}

@@ -1,0 +1,39 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import io.etcd.jetcd.options.CompactOption;
+import java.time.Duration;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.etcd.client.internal.MemberClient;
+
+/** The database of a standby as a whole. */
+public final class StandbyDatabase {
+
+  /** etcd goes on with a compaction that takes longer. */
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  private final UnaryCalls calls;
+
+  public StandbyDatabase(String url, ChannelPool channels) {
+    calls = new UnaryCalls("etcd.standby", url, channels, DEADLINE);
+  }
+
+  /** As {@link sh.crit.e2d.spi.etcd.EtcdStandby#compact}. */
+  public void compact(long revision, boolean wait) throws E2dException {
+    CompactOption option = CompactOption.builder().withCompactPhysical(wait).build();
+    try {
+      calls.call(client -> client.getKVClient().compact(revision, option));
+    } catch (E2dException e) {
+      if (!e.getMessage().contains("required revision has been compacted")) {
+        throw e;
+      }
+    }
+  }
+
+  /** The size of its file in bytes. */
+  long size() throws E2dException {
+    return calls
+        .call(client -> client.getMaintenanceClient().statusMember(MemberClient.TARGET))
+        .getDbSize();
+  }
+}

@@ -1,0 +1,146 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
+
+/** The keys in which a cluster has its role, and a standby its position. */
+public final class StandbyKeys {
+
+  public static final ByteString ROLE = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "role");
+
+  /** Its value is the revision, a space, and the time. */
+  static final ByteString POSITION = ByteString.copyFromUtf8(EtcdStandby.PREFIX + "position");
+
+  /** While its value is that of the position, the next revision is applied in part. */
+  private static final ByteString BEGUN = POSITION.concat(ByteString.copyFromUtf8(".begun"));
+
+  private static final Pattern NUMBERS = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
+  private static final List<ByteString> OWN_PREFIXES =
+      List.of(ByteString.copyFromUtf8("/_e2d/"), ByteString.copyFromUtf8(EtcdStandby.PREFIX));
+  private static final ByteString OWN_KEY = ByteString.copyFromUtf8("/_e2d");
+
+  /** Where the keys of e2d begin, each with its prefix. */
+  static final List<ByteString> OWN_BEGINNINGS =
+      List.of(OWN_KEY, OWN_PREFIXES.get(0), OWN_PREFIXES.get(1));
+
+  /** The first key after all keys of e2d. */
+  static final ByteString AFTER_OWN = ByteString.copyFromUtf8("/_e2d0");
+
+  private static final ByteString END = ROLE.concat(ByteString.copyFrom(new byte[1]));
+
+  /** With {@link #ALL}, this reads the role and the position. */
+  public static final ByteSequence FIRST = ByteSequence.from(POSITION);
+
+  public static final GetOption ALL = GetOption.builder().withRange(ByteSequence.from(END)).build();
+
+  private StandbyKeys() {}
+
+  /** Writes a role, and perhaps a position, if the present role has this revision. */
+  public static UnaryOperator<Txn> setRole(
+      long revision, String role, Optional<Position> position) {
+    ByteSequence key = ByteSequence.from(ROLE);
+    List<Op> puts = new ArrayList<>();
+    puts.add(Op.put(key, ByteSequence.from(role, UTF_8), PutOption.DEFAULT));
+    position.ifPresent(
+        at ->
+            puts.add(
+                Op.put(
+                    ByteSequence.from(POSITION), ByteSequence.from(text(at)), PutOption.DEFAULT)));
+    return txn ->
+        txn.If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(revision)))
+            .Then(puts.toArray(Op[]::new));
+  }
+
+  /** Reads these keys within a {@link ChangeRequest}. */
+  static RangeRequest all() {
+    return RangeRequest.newBuilder().setKey(POSITION).setRangeEnd(END).build();
+  }
+
+  public static Optional<KeyValue> find(GetResponse keys, ByteString key) {
+    return keys.getKvs().stream()
+        .filter(found -> found.getKey().equals(ByteSequence.from(key)))
+        .findFirst();
+  }
+
+  /** The revision at which the role was written; 0 for none. */
+  public static long roleRevision(GetResponse keys) {
+    return find(keys, ROLE).map(KeyValue::getModRevision).orElse(0L);
+  }
+
+  public static Position position(GetResponse keys) {
+    return find(keys, POSITION)
+        .map(key -> NUMBERS.matcher(key.getValue().toString(UTF_8)))
+        .filter(Matcher::matches)
+        .map(
+            text ->
+                new Position(Long.parseUnsignedLong(text.group(1)), Long.parseLong(text.group(2))))
+        .orElse(Position.NONE);
+  }
+
+  static RequestOp.Builder begunAfter(Position position) {
+    return put(BEGUN, text(position));
+  }
+
+  static boolean hasBegunNext(GetResponse keys) {
+    return find(keys, BEGUN)
+        .filter(key -> key.getValue().equals(ByteSequence.from(text(position(keys)))))
+        .isPresent();
+  }
+
+  /** Whether a key is one that each cluster writes for itself. */
+  static boolean isOwn(Bytes key) {
+    ByteString bytes = ByteString.copyFrom(key.toArray());
+    return bytes.equals(OWN_KEY) || OWN_PREFIXES.stream().anyMatch(bytes::startsWith);
+  }
+
+  static Compare.Builder roleIs(long revision) {
+    return equal(ROLE, Compare.CompareTarget.MOD).setModRevision(revision);
+  }
+
+  static Compare.Builder positionIs(Position position) {
+    return equal(POSITION, Compare.CompareTarget.VALUE).setValue(text(position));
+  }
+
+  private static Compare.Builder equal(ByteString key, Compare.CompareTarget target) {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(target)
+        .setResult(Compare.CompareResult.EQUAL);
+  }
+
+  static RequestOp.Builder put(Position position) {
+    return put(POSITION, text(position));
+  }
+
+  static RequestOp.Builder put(ByteString key, ByteString value) {
+    return RequestOp.newBuilder()
+        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value));
+  }
+
+  private static ByteString text(Position position) {
+    return ByteString.copyFromUtf8(position.revision() + " " + position.millis());
+  }
+}

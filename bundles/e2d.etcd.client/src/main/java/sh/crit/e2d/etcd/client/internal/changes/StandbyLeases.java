@@ -1,0 +1,242 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.LeaseOption;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.spi.etcd.LastSessions;
+
+/**
+ * The leases of a standby. The changes of a primary tell of a lease only by its keys: it is granted
+ * with the first, kept alive, and revoked when it has none. One thread at a time.
+ */
+public final class StandbyLeases implements EtcdStandby.Leases {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(StandbyLeases.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** A shorter lease might run out before a busy node has noticed it. */
+  private static final long MIN_SECONDS = 10;
+
+  /** An unplanned takeover ends all leases up to this length, so no short one may get more. */
+  private static final long MAX_MIN_TTL_SECONDS = 60;
+
+  /** A second more for so many leases to renew, and for so many bytes that keep etcd busy. */
+  private static final long LEASES_PER_SECOND = 500;
+
+  private static final long BYTES_PER_SECOND = 128L << 20;
+  private static final long MEASURE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** For a lease that had expired before its time to live could be read. */
+  private static final long UNKNOWN_SECONDS = 60;
+
+  private static final long REVIEW_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final long DROP_NANOS = Duration.ofMillis(50).toNanos();
+  private static final int MAX_GRANTED = 20_000;
+
+  private final String url;
+  private final ChannelPool channels;
+  private final Set<Long> granted = new HashSet<>();
+  private final Set<Long> doubtful = new LinkedHashSet<>();
+  private Set<Long> kept = Set.of();
+  private Optional<LeaseKeeper> keeper = Optional.empty();
+  private long reviewed = System.nanoTime();
+  private long measured = reviewed - MEASURE_NANOS;
+  private long shortest = MIN_SECONDS;
+
+  public StandbyLeases(String url, ChannelPool channels) {
+    this.url = url;
+    this.channels = channels;
+  }
+
+  private UnaryCalls calls() {
+    return new UnaryCalls("etcd.lease", url, channels, DEADLINE);
+  }
+
+  @Override
+  public void keep() throws E2dException {
+    if (keeper.filter(LeaseKeeper::hasFailed).isPresent()) {
+      close();
+    }
+    UnaryCalls calls = calls();
+    Set<Long> now = ofPrimary(calls);
+    if (keeper.isEmpty() && !now.isEmpty()) {
+      keeper = Optional.of(calls.keeper());
+    }
+    if (keeper.isPresent()) {
+      kept.stream().filter(lease -> !now.contains(lease)).forEach(keeper.get()::remove);
+      now.stream().filter(lease -> !kept.contains(lease)).forEach(keeper.get()::add);
+    }
+    kept = now;
+  }
+
+  /** All leases but that of the standby's own lock, which must run out if its holder fails. */
+  private static Set<Long> ofPrimary(UnaryCalls calls) throws E2dException {
+    Set<Long> leases = new HashSet<>(calls.leases().list());
+    if (!leases.isEmpty()) {
+      ByteString lock = ByteString.copyFromUtf8(EtcdLock.KEY);
+      for (KeyValue key : calls.get(lock, GetOption.builder().withSerializable(true)).getKvs()) {
+        leases.remove(key.getLease());
+      }
+    }
+    return leases;
+  }
+
+  /** Grants the leases that the puts of a revision need. */
+  void grant(UnaryCalls calls, Revision revision, Map<Long, Long> ttls) throws E2dException {
+    for (Change change : revision.changes()) {
+      if (change instanceof Put put && put.lease() != 0 && !granted.contains(put.lease())) {
+        long ttl = ttls.getOrDefault(put.lease(), 0L);
+        grant(calls, put.lease(), ttl == 0 ? UNKNOWN_SECONDS : Math.max(ttl, shortest(calls)));
+      }
+    }
+  }
+
+  private long shortest(UnaryCalls calls) throws E2dException {
+    if (System.nanoTime() - measured >= MEASURE_NANOS) {
+      shortest = shortest(calls.leases().list().size(), new StandbyDatabase(url, channels).size());
+      measured = System.nanoTime();
+    }
+    return shortest;
+  }
+
+  /** The seconds that a lease gets at least, in a standby of this size. */
+  static long shortest(long leases, long databaseBytes) {
+    long seconds = MIN_SECONDS + leases / LEASES_PER_SECOND + databaseBytes / BYTES_PER_SECOND;
+    return Math.min(seconds, MAX_MIN_TTL_SECONDS);
+  }
+
+  private void grant(UnaryCalls calls, long lease, long seconds) throws E2dException {
+    try {
+      calls.leases().grant(lease, seconds);
+    } catch (E2dException e) {
+      if (!e.getMessage().contains("lease already exists")) {
+        throw e;
+      }
+    }
+    if (granted.size() >= MAX_GRANTED) {
+      granted.clear();
+    }
+    granted.add(lease);
+  }
+
+  /** After a failure: another node may have revoked some. */
+  void forgetGranted() {
+    granted.clear();
+  }
+
+  void mayBeUnused(long lease) {
+    if (lease != 0) {
+      doubtful.add(lease);
+    }
+  }
+
+  /** Revokes leases without keys, for a moment. Must not run while changes are applied. */
+  void dropUnused(State read) throws E2dException {
+    UnaryCalls calls = calls();
+    long begin = System.nanoTime();
+    if (doubtful.isEmpty() && begin - reviewed > REVIEW_NANOS) {
+      doubtful.addAll(whileStandby(calls, read));
+      reviewed = begin;
+    }
+    for (Iterator<Long> next = doubtful.iterator();
+        next.hasNext() && System.nanoTime() - begin < DROP_NANOS; ) {
+      long lease = next.next();
+      next.remove();
+      if (!hasKeys(calls, lease)) {
+        revoke(calls, lease);
+      }
+    }
+  }
+
+  /** etcd tells all keys or none, and very many of them exceed the size of a message. */
+  private static boolean hasKeys(UnaryCalls calls, long lease) throws E2dException {
+    try {
+      return !calls
+          .leases()
+          .describe(lease, LeaseOption.builder().withAttachedKeys().build())
+          .getKeys()
+          .isEmpty();
+    } catch (E2dException e) {
+      if (Status.fromThrowable(e).getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  /** Revokes the leases that were granted for at most this time. */
+  public void expire(State read, Duration age) throws E2dException {
+    UnaryCalls calls = calls();
+    for (long lease : whileStandby(calls, read)) {
+      if (calls.leases().describe(lease, LeaseOption.DEFAULT).getGrantedTTL() <= age.toSeconds()) {
+        revoke(calls, lease);
+      }
+    }
+  }
+
+  /** See {@link EtcdStandby#releaseLocks}. */
+  public void release(State read, LastSessions sessions) throws E2dException {
+    UnaryCalls calls = calls();
+    for (KnownLeases.Lease lease : sessions.after(read.position().revision())) {
+      long found = calls.leases().keys(lease.id());
+      if ((lease.fits(found) && !lease.isOutdated(found))
+          || StandbyKeys.roleRevision(calls.standbyKeys()) != read.roleRevision()) {
+        continue;
+      }
+      if (lease.isOutdated(found) && found != 0) {
+        grant(calls, lease.heir(found), lease.ttlSeconds());
+        calls.leases().moveKeys(lease.id(), lease.heir(found));
+      }
+      revoke(calls, lease.id());
+      if (lease.livesWithoutKeys() && !lease.isOutdated(found)) {
+        grant(calls, lease.id(), lease.ttlSeconds());
+      }
+    }
+  }
+
+  /** None once the role has changed: by then there may be leases of this cluster's own clients. */
+  private static Set<Long> whileStandby(UnaryCalls calls, State read) throws E2dException {
+    Set<Long> leases = ofPrimary(calls);
+    return StandbyKeys.roleRevision(calls.standbyKeys()) == read.roleRevision() ? leases : Set.of();
+  }
+
+  private void revoke(UnaryCalls calls, long lease) throws E2dException {
+    granted.remove(lease);
+    try {
+      calls.leases().revoke(lease);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      LOGGER.debug("lease {} was gone already", lease);
+    }
+  }
+
+  @Override
+  public void close() {
+    keeper.ifPresent(LeaseKeeper::close);
+    keeper = Optional.empty();
+    kept = Set.of();
+  }
+}

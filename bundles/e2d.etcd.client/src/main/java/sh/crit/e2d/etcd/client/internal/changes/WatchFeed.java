@@ -1,0 +1,122 @@
+package sh.crit.e2d.etcd.client.internal.changes;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Feed;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.SpooledChanges;
+
+/**
+ * The revisions of a watch. A thread receives them as they arrive, so that each has its time of
+ * arrival, but only while few are waiting: a slow reader slows the member down, and memory stays
+ * bounded.
+ */
+final class WatchFeed implements Feed {
+  /** How much may be waiting. */
+  private static final int AHEAD_BYTES = 4 << 20;
+
+  /** The memory that a waiting revision takes besides its changes. */
+  private static final int REVISION_BYTES = 128;
+
+  private static final Arrival END = new Arrival(Optional.empty(), 0);
+
+  private final String url;
+  private final Path spool;
+  private final Thread receiver;
+  private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
+  private final Semaphore room = new Semaphore(AHEAD_BYTES);
+  private volatile Throwable failure;
+
+  private record Arrival(Optional<Revision> revision, int weight) {}
+
+  private WatchFeed(String url, WatchCall call, Path spool) {
+    this.url = url;
+    this.spool = spool;
+    this.receiver = DaemonThreads.named("e2d-etcd-watch").newThread(() -> receive(call));
+  }
+
+  /**
+   * Begins to read a watch, and closes it in the end.
+   *
+   * @param spool the directory for large revisions
+   */
+  static WatchFeed of(String url, WatchCall call, Path spool) {
+    WatchFeed feed = new WatchFeed(url, call, spool);
+    feed.receiver.start();
+    return feed;
+  }
+
+  /** Whatever ends this thread is told to the reader, also a lack of memory. */
+  private void receive(WatchCall call) {
+    try (call) {
+      call.waitForEver();
+      while (true) {
+        receiveRevision(call);
+      }
+    } catch (E2dException | InterruptedException | RuntimeException | Error e) {
+      failure = e;
+    } finally {
+      arrivals.add(END);
+    }
+  }
+
+  private void receiveRevision(WatchCall call) throws E2dException, InterruptedException {
+    long number = call.nextRevision();
+    Instant observed = Instant.now();
+    try (SpooledChanges.Builder changes = new SpooledChanges.Builder(spool)) {
+      for (Optional<Change> next = call.nextChange(); next.isPresent(); next = call.nextChange()) {
+        changes.add(next.get());
+      }
+      int weight = (int) Math.min(changes.weight() + REVISION_BYTES, AHEAD_BYTES);
+      room.acquire(weight);
+      arrivals.add(
+          new Arrival(Optional.of(new Revision(number, observed, changes.build())), weight));
+    }
+  }
+
+  @Override
+  public Optional<Revision> next(Duration wait) throws E2dException {
+    Arrival arrival;
+    try {
+      arrival = arrivals.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failure(ErrorCode.CANCELLED, "interrupted", e);
+    }
+    if (arrival == null) {
+      return Optional.empty();
+    }
+    if (arrival.revision().isEmpty()) {
+      arrivals.add(END);
+      throw ended();
+    }
+    room.release(arrival.weight());
+    return arrival.revision();
+  }
+
+  private E2dException ended() {
+    return failure instanceof E2dException known
+        ? known
+        : failure(ErrorCode.FAILED, "the watch has ended: " + failure, failure);
+  }
+
+  private E2dException failure(ErrorCode code, String what, Throwable cause) {
+    return new E2dException(code, WatchCall.OPERATION, url, url + ": " + what, cause);
+  }
+
+  /** The interrupt also ends a read of the connection. */
+  @Override
+  public void close() {
+    receiver.interrupt();
+  }
+}

@@ -1,0 +1,108 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FileTree;
+
+/**
+ * Deletes the oldest member data that was moved aside. It deletes only directories whose names have
+ * the form of {@link AsideName}. Each reason is counted separately, so that the empty remains of
+ * repeated failed starts never displace real data.
+ */
+final class AsideRetention {
+  private static final Logger LOG = LoggerFactory.getLogger(AsideRetention.class);
+
+  /** How many directories of a reason are kept, including the one that was just moved. */
+  static final int KEPT = 5;
+
+  private final Path aside;
+  private Path justMoved;
+
+  AsideRetention(Path aside) {
+    this.aside = aside;
+  }
+
+  /**
+   * A failure to delete is only logged, because the move itself succeeded.
+   *
+   * @param newest is kept whatever its name says, because a clock may have been set back
+   */
+  synchronized void prune(Path newest) {
+    justMoved = newest;
+    try {
+      List<Path> old = new ArrayList<>(oldestFirst());
+      old.removeIf(path -> !reason(path).equals(reason(newest)));
+      old.remove(newest);
+      for (Path victim : old.subList(0, Math.max(0, old.size() - (KEPT - 1)))) {
+        FileTree.deleteGradually(victim);
+        LOG.atInfo()
+            .addKeyValue("path", victim)
+            .addKeyValue("kept", KEPT)
+            .log("deleted the oldest member data that had been moved aside");
+      }
+    } catch (IOException e) {
+      LOG.warn("old member data below {} cannot be deleted: {}", aside, e.toString());
+    }
+  }
+
+  /**
+   * Deletes the oldest until so many bytes fit beside the reserve. The newest of each reason stays,
+   * because it may be the only copy of its data.
+   *
+   * @return whether room is still missing, and the data that stays takes some
+   */
+  synchronized boolean giveWay(DiskReserve reserve, long needed) {
+    try {
+      List<Path> left = new ArrayList<>(Files.isDirectory(aside) ? oldestFirst() : List.of());
+      while (!left.isEmpty() && isShort(reserve, needed)) {
+        Path oldest = left.remove(0);
+        if (!oldest.equals(justMoved)
+            && left.stream().anyMatch(later -> reason(later).equals(reason(oldest)))) {
+          FileTree.deleteGradually(oldest);
+          LOG.warn("{} is deleted early, because etcd needs the room", oldest);
+        }
+      }
+      return isShort(reserve, needed);
+    } catch (IOException e) {
+      LOG.debug("old member data below {} cannot make room", aside, e);
+      return false;
+    }
+  }
+
+  private boolean isShort(DiskReserve reserve, long needed) throws IOException {
+    long held = FileTree.size(aside);
+    return held > 0 && reserve.balance(held) < needed;
+  }
+
+  private static Optional<String> reason(Path path) {
+    return AsideName.parse(MemberFiles.name(path)).map(AsideName::reason);
+  }
+
+  private List<Path> oldestFirst() throws IOException {
+    record Named(AsideName name, Path path) {}
+    List<Named> ours = new ArrayList<>();
+    for (Path path : MemberFiles.list(aside)) {
+      Optional<AsideName> name = AsideName.parse(MemberFiles.name(path));
+      boolean counts = Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !isEmpty(path);
+      if (name.isPresent() && counts) {
+        ours.add(new Named(name.get(), path));
+      }
+    }
+    ours.sort(Comparator.comparing(Named::name));
+    return ours.stream().map(Named::path).toList();
+  }
+
+  /** A crash just before a move leaves an empty directory; it must not displace data. */
+  private static boolean isEmpty(Path directory) throws IOException {
+    return MemberFiles.list(directory).isEmpty();
+  }
+}

@@ -1,0 +1,18 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.nio.file.Path;
+import sh.crit.e2d.api.error.E2dException;
+
+/** Checks whether there is room for a copy. */
+@FunctionalInterface
+public interface CopySpace {
+  /**
+   * Refuses a copy that would leave too little room for etcd. If the free space is unknown, the
+   * copy is allowed.
+   *
+   * @param directory the destination; need not exist
+   * @param bytes the size of the copy
+   * @throws E2dException STORAGE_UNUSABLE with the free and the needed space
+   */
+  void mustSufficeFor(Path directory, long bytes) throws E2dException;
+}

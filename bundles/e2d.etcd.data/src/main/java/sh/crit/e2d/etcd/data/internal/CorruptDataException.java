@@ -1,0 +1,16 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.nio.file.Path;
+
+/** Member data on which etcd would refuse to start. The message is one line and names the file. */
+public final class CorruptDataException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * @param file what is damaged
+   * @param problem what is wrong with it
+   */
+  public CorruptDataException(Path file, String problem) {
+    super(file + ": " + problem);
+  }
+}

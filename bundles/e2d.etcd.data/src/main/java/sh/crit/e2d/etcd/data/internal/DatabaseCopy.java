@@ -1,0 +1,32 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import sh.crit.e2d.common.files.DurableFile;
+
+/** Puts a rewritten copy of a member's database in its place. */
+public final class DatabaseCopy {
+  private DatabaseCopy() {}
+
+  /**
+   * Replaces the database in one step, which a power failure does not leave half done. No etcd may
+   * have it open.
+   *
+   * @param copy on the same file system
+   * @throws IOException also if the copy has another position in the log, revision or membership
+   */
+  public static void replace(Path database, Path copy) throws IOException {
+    try {
+      if (!DatabaseReader.read(copy).equals(DatabaseReader.read(database))) {
+        throw new IOException("the new file differs from the database");
+      }
+    } catch (CorruptDataException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    DurableFile.sync(copy);
+    Files.move(copy, database, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.sync(database.getParent());
+  }
+}

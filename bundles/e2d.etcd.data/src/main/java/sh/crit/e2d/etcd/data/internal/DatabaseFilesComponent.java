@@ -1,0 +1,16 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.nio.file.Path;
+import org.osgi.service.component.annotations.Component;
+import sh.crit.e2d.spi.etcd.DatabaseFiles;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+
+/** Reads any database file. It needs no configuration, so it also serves without a node. */
+@Component
+public final class DatabaseFilesComponent implements DatabaseFiles {
+
+  @Override
+  public DatabaseRecords open(Path database) {
+    return new RecordReader(database);
+  }
+}

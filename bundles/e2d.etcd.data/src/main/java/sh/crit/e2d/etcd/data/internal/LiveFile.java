@@ -1,0 +1,39 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+
+/**
+ * Reads a database that etcd is writing to. It takes no lock: it reads in batches of less than a
+ * millisecond, and repeats a batch during which etcd has committed. Each batch opens the file anew,
+ * because a defragmentation or a snapshot of the leader replaces it.
+ */
+public final class LiveFile {
+  private static final int BATCH_BYTES = 256 << 10;
+  private static final int ATTEMPTS = 200;
+
+  private LiveFile() {}
+
+  /** One try to read a batch. It may see any bytes, and must have no lasting effect. */
+  public interface Attempt<T> {
+    /** Reads about so many bytes, which become fewer with each repetition. */
+    T read(BoltFile file, int bytes) throws IOException, CorruptDataException;
+  }
+
+  public static <T> T read(Path path, Attempt<T> batch) throws IOException {
+    String problem = path + " changes too fast to be read";
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      try (BoltFile file = BoltFile.open(path)) {
+        T result = batch.read(file, BATCH_BYTES >> Math.min(attempt, 8));
+        if (file.isUnchanged()) {
+          return result;
+        }
+      } catch (CorruptDataException e) {
+        // The file may have grown or changed under the reader.
+        problem = e.getMessage();
+      }
+    }
+    throw new IOException(problem);
+  }
+}

@@ -1,0 +1,42 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.etcd.data.internal.wal.Segment;
+
+/** What a member's files tell about its log, without reading an entry. */
+public final class LogUse {
+  private static final long SEGMENT_BYTES = 64_000_000;
+
+  private LogUse() {}
+
+  /** Whether it is known that no other member needs it. No etcd may run on the files. */
+  public static boolean isAlone(NodeFiles files) {
+    try {
+      return DatabaseReader.read(files.database()).members().size() == 1;
+    } catch (IOException | CorruptDataException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the size of its entries in the median file, because the index jumps after a restore or
+   * a join. It is 0 before the first file is full, or if it is unknown.
+   */
+  public static long entryBytes(NodeFiles files) {
+    try {
+      List<Segment> segments = MemberFiles.segments(new MemberFiles(files.member()).logDirectory());
+      long[] entries =
+          IntStream.range(1, segments.size())
+              .mapToLong(i -> segments.get(i).firstIndex() - segments.get(i - 1).firstIndex())
+              .filter(count -> count > 0)
+              .sorted()
+              .toArray();
+      return entries.length == 0 ? 0 : SEGMENT_BYTES / entries[(entries.length - 1) / 2];
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+}

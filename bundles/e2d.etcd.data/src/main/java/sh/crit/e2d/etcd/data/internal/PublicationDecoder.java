@@ -1,0 +1,73 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+
+/**
+ * Finds the requests by which a started member publishes its name. They have three forms: a bare
+ * request of the v2 API (3.4), the same wrapped into an internal request, and an internal request
+ * of its own (from 3.5 on, once the whole cluster supports it).
+ */
+final class PublicationDecoder {
+  private static final int WRAPPED_REQUEST = 2;
+  private static final int MEMBER_ATTRIBUTES = 1301;
+  private static final Pattern PATH = Pattern.compile("/0/members/([0-9a-f]{1,16})/attributes");
+
+  private PublicationDecoder() {}
+
+  /**
+   * Decodes a request.
+   *
+   * @param request the data of a normal entry
+   * @return empty for every other request
+   */
+  static Optional<MembershipChange> decode(byte[] request) {
+    try {
+      MessageFields fields = new MessageFields(request);
+      byte[] attributes = fields.bytes(MEMBER_ATTRIBUTES);
+      if (attributes.length > 0) {
+        return Optional.of(attributes(attributes));
+      }
+      // A bare request has its method in the same field.
+      byte[] wrapped = fields.bytes(WRAPPED_REQUEST);
+      if (wrapped.length == 0) {
+        return Optional.empty();
+      }
+      Optional<MembershipChange> bare = secondApi(fields);
+      return bare.isPresent() ? bare : secondApi(new MessageFields(wrapped));
+    } catch (MalformedMessageException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** {@code Request{1: id, 2: method, 3: path, 4: value}}. */
+  private static Optional<MembershipChange> secondApi(MessageFields request)
+      throws MalformedMessageException {
+    Matcher matcher = PATH.matcher(request.text(3));
+    if (!matcher.matches()) {
+      return Optional.empty();
+    }
+    long id = HexId.parse(matcher.group(1));
+    return MemberJson.parse(request.bytes(4)).map(json -> publication(id, json.member()));
+  }
+
+  private static MembershipChange publication(long id, Member published) {
+    return new MembershipChange.Publish(id, published.name(), published.clientUrls());
+  }
+
+  /** {@code ClusterMemberAttrSetRequest{1: member, 2: attributes{1: name, 2: clientUrls}}}. */
+  private static MembershipChange attributes(byte[] message) throws MalformedMessageException {
+    MessageFields fields = new MessageFields(message);
+    MessageFields attributes = new MessageFields(fields.bytes(2));
+    List<String> clientUrls =
+        attributes.repeated(2).stream().map(ByteString::toStringUtf8).toList();
+    return new MembershipChange.Publish(fields.number(1), attributes.text(1), clientUrls);
+  }
+}

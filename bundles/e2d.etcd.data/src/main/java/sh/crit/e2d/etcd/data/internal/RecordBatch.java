@@ -1,0 +1,154 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.etcd.KeyRecord;
+
+/**
+ * Consecutive records that were copied from the file at once. It is filled again and again, so that
+ * values which nobody asks for make no garbage.
+ */
+final class RecordBatch {
+  /** The tags of the fields of etcd's message KeyValue. */
+  private static final int KEY = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+  private static final int CREATED = 2 << 3;
+  private static final int VERSION = 4 << 3;
+  private static final int VALUE = (5 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  private static final int LEASE = 6 << 3;
+
+  private static final int PLACE = DatabaseReader.REVISION_BYTES;
+  private static final Bytes NO_KEY = Bytes.of("");
+
+  private final Path path;
+  private final boolean ascending;
+  private final long lastRevision;
+  private final List<Copied> records = new ArrayList<>();
+  private byte[] buffer = {};
+  private int used;
+  private byte[] lastPlace = {};
+  private boolean ended;
+
+  /** Creates an empty batch for a reading that ends with this revision. */
+  RecordBatch(Path path, boolean ascending, long lastRevision) {
+    this.path = path;
+    this.ascending = ascending;
+    this.lastRevision = lastRevision;
+  }
+
+  /** A record whose value is in the buffer. */
+  final class Copied implements DatabaseRecords.Value {
+    final KeyRecord record;
+    private final int valueAt;
+
+    private Copied(KeyRecord record, int valueAt) {
+      this.record = record;
+      this.valueAt = valueAt;
+    }
+
+    @Override
+    public Bytes read() {
+      return Bytes.of(buffer, valueAt, record.valueSize());
+    }
+  }
+
+  /** Replaces the content by the records beyond a place, and returns whether more may follow. */
+  boolean fill(BoltFile file, BoltBucket all, byte[] beyond, int bytes)
+      throws IOException, CorruptDataException {
+    records.clear();
+    used = 0;
+    ended = false;
+    lastPlace = beyond;
+    BoltBucket.Locator copier =
+        (offset, place, message) -> {
+          reserve((long) place + message);
+          file.copy(offset, place + message, buffer, used);
+          add(place, message);
+          return !ended && used < bytes;
+        };
+    return !all.locate(beyond, ascending, copier) && !ended;
+  }
+
+  List<Copied> records() {
+    return records;
+  }
+
+  /** Returns the place beyond which the next batch begins. */
+  byte[] lastPlace() {
+    return lastPlace;
+  }
+
+  private void reserve(long length) throws CorruptDataException {
+    if (used + length <= buffer.length) {
+      return;
+    }
+    if (length > Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 6)) {
+      throw new CorruptDataException(
+          path, "has a value of " + length + " bytes, which is too large for the heap");
+    }
+    buffer = Arrays.copyOf(buffer, 2 * used + (int) length);
+  }
+
+  private void add(int placeLength, int messageLength) throws IOException, CorruptDataException {
+    byte[] place = Arrays.copyOfRange(buffer, used, used + placeLength);
+    int order = Arrays.compareUnsigned(place, lastPlace);
+    if (placeLength < PLACE || (ascending ? order <= 0 : order >= 0)) {
+      throw new CorruptDataException(path, "has revisions that are out of order");
+    }
+    ByteBuffer numbers = ByteBuffer.wrap(place);
+    Position at = new Position(numbers.getLong(0), numbers.getLong(Long.BYTES + 1));
+    ended = ascending ? at.revision() > lastRevision : at.revision() < lastRevision;
+    // A restore adds an empty record to raise the revision.
+    if (!ended && messageLength > 0) {
+      try {
+        records.add(parse(at, placeLength > PLACE, used + placeLength, messageLength));
+      } catch (InvalidProtocolBufferException e) {
+        throw new CorruptDataException(path, "has an invalid record at revision " + at.revision());
+      }
+    }
+    lastPlace = place;
+    used += placeLength + messageLength;
+  }
+
+  private Copied parse(Position at, boolean deletion, int start, int length) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(buffer, start, length);
+    Bytes key = NO_KEY;
+    long created = 0;
+    long version = 0;
+    long lease = 0;
+    int valueAt = 0;
+    int valueSize = 0;
+    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+      switch (tag) {
+        case KEY -> {
+          int size = in.readRawVarint32();
+          in.skipRawBytes(size);
+          key = Bytes.of(buffer, start + in.getTotalBytesRead() - size, size);
+        }
+        case CREATED -> created = in.readInt64();
+        case VERSION -> version = in.readInt64();
+        case LEASE -> lease = in.readInt64();
+        case VALUE -> {
+          valueSize = in.readRawVarint32();
+          valueAt = start + in.getTotalBytesRead();
+          in.skipRawBytes(valueSize);
+        }
+        default -> in.skipField(tag);
+      }
+    }
+    return new Copied(
+        new KeyRecord(at, key, deletion, created, version, lease, valueSize), valueAt);
+  }
+}

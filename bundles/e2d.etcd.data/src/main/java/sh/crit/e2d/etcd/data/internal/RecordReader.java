@@ -1,0 +1,191 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+
+/** Reads the records of a database in the batches of {@link LiveFile}. */
+public final class RecordReader implements DatabaseRecords {
+  /** About what a lease takes in the file. */
+  private static final int LEASE_BYTES = 64;
+
+  private static final int LEASE_TTL_FIELD = 2;
+
+  private final Path path;
+
+  public RecordReader(Path database) {
+    this.path = database;
+  }
+
+  @Override
+  public DatabaseRecords of(Path database) {
+    return new RecordReader(database);
+  }
+
+  @Override
+  public Extent extent() throws E2dException {
+    DatabaseReader revisions = new DatabaseReader(path);
+    return read(
+        (file, bytes) -> {
+          BoltBucket meta = bucket(file, "meta");
+          long begun = revisions.revision(meta.get("scheduledCompactRev"), "meta");
+          long finished = revisions.revision(meta.get("finishedCompactRev"), "meta");
+          long last = revisions.revision(file.root(), Optional.of(meta));
+          return new Extent(last, Math.max(begun, finished), finished >= begun);
+        });
+  }
+
+  @Override
+  public Set<Long> members() throws E2dException {
+    return read(
+        (file, bytes) -> {
+          Set<Long> ids = new HashSet<>();
+          Optional<BoltBucket> members = file.root().bucket("members");
+          if (members.isPresent()) {
+            members
+                .get()
+                .forEach(
+                    (key, value) ->
+                        MemberJson.parse(value).ifPresent(json -> ids.add(json.member().id())));
+          }
+          return ids;
+        });
+  }
+
+  @Override
+  public void oldestFirst(long first, long last, Visitor visitor) throws E2dException {
+    visit(new RecordBatch(path, true, last), after(Math.max(first, 1) - 1, -1), visitor);
+  }
+
+  @Override
+  public void newestFirst(long first, long last, Visitor visitor) throws E2dException {
+    visit(new RecordBatch(path, false, first), after(Math.max(last, 0), -1), visitor);
+  }
+
+  private void visit(RecordBatch batch, byte[] start, Visitor visitor) throws E2dException {
+    boolean more = true;
+    for (byte[] place = start; more; place = batch.lastPlace()) {
+      byte[] beyond = place;
+      more = read((file, bytes) -> batch.fill(file, bucket(file, "key"), beyond, bytes));
+      for (RecordBatch.Copied copied : batch.records()) {
+        if (!visitor.take(copied.record, copied)) {
+          return;
+        }
+      }
+    }
+  }
+
+  @Override
+  public Bytes value(Position position) throws E2dException {
+    RecordBatch batch = new RecordBatch(path, false, position.revision());
+    byte[] beyond = after(position.revision(), position.change());
+    read((file, bytes) -> batch.fill(file, bucket(file, "key"), beyond, 1));
+    for (RecordBatch.Copied copied : batch.records()) {
+      if (copied.record.position().equals(position)) {
+        return copied.read();
+      }
+    }
+    throw failure(ErrorCode.COMPACTED, "etcd has compacted revision " + position.revision(), null);
+  }
+
+  /** Returns what sorts right after a put or a deletion. The change -1 is the last of all. */
+  private static byte[] after(long revision, long change) {
+    ByteBuffer place = ByteBuffer.allocate(DatabaseReader.REVISION_BYTES + 1);
+    return place.putLong(revision).put((byte) '_').putLong(change).put((byte) 0xff).array();
+  }
+
+  @Override
+  public void leases(LongConsumer visitor) throws E2dException {
+    List<byte[]> ids = leasesBeyond(new byte[0]);
+    while (!ids.isEmpty()) {
+      ids.forEach(id -> visitor.accept(ByteBuffer.wrap(id).getLong()));
+      ids = leasesBeyond(ids.get(ids.size() - 1));
+    }
+  }
+
+  /** Returns the seconds that a lease was granted for; 0 if it has ended. */
+  public long grantedTtl(long lease) throws E2dException {
+    byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(lease).array();
+    byte[] stored =
+        read(
+            (file, bytes) -> {
+              ByteArrayOutputStream found = new ByteArrayOutputStream();
+              bucket(file, "lease")
+                  .scan(
+                      id,
+                      (key, value) -> {
+                        if (Arrays.equals(key, id)) {
+                          found.writeBytes(value);
+                        }
+                        return false;
+                      });
+              return found.toByteArray();
+            });
+    try {
+      return new MessageFields(stored).number(LEASE_TTL_FIELD);
+    } catch (MalformedMessageException e) {
+      throw failure(ErrorCode.STORAGE_UNUSABLE, path + " has an unreadable lease", e);
+    }
+  }
+
+  private List<byte[]> leasesBeyond(byte[] last) throws E2dException {
+    return read(
+        (file, bytes) -> {
+          List<byte[]> ids = new ArrayList<>();
+          BoltBucket.Locator collector =
+              (offset, keyLength, valueLength) -> {
+                byte[] id = new byte[keyLength];
+                file.copy(offset, keyLength, id, 0);
+                if (keyLength != Long.BYTES || Arrays.compareUnsigned(id, last) <= 0) {
+                  throw new CorruptDataException(path, "has an invalid lease");
+                }
+                ids.add(id);
+                return ids.size() < bytes / LEASE_BYTES;
+              };
+          bucket(file, "lease").locate(last, true, collector);
+          return ids;
+        });
+  }
+
+  private BoltBucket bucket(BoltFile file, String name) throws IOException, CorruptDataException {
+    return file.root()
+        .bucket(name)
+        .orElseThrow(() -> new CorruptDataException(path, "has no bucket " + name));
+  }
+
+  private <T> T read(LiveFile.Attempt<T> batch) throws E2dException {
+    try {
+      return LiveFile.read(path, batch);
+    } catch (NoSuchFileException e) {
+      throw failure(ErrorCode.NOT_FOUND, "there is no database at " + path + " yet", e);
+    } catch (ClosedByInterruptException e) {
+      throw failure(ErrorCode.CANCELLED, "the reading of the database was cancelled", e);
+    } catch (IOException e) {
+      throw failure(ErrorCode.STORAGE_UNUSABLE, FileErrors.fileAndReason(e), e);
+    }
+  }
+
+  private E2dException failure(ErrorCode code, String message, Throwable cause) {
+    return new E2dException(code, "etcd.records", path.toString(), message, cause);
+  }
+}

@@ -1,0 +1,128 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
+import sh.crit.e2d.etcd.data.internal.wal.LogReader;
+import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;
+import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
+
+/**
+ * Finds the keys, users and roles of the v2 API, on which etcd does not start from 3.6 on. They are
+ * in the last raft snapshot and in the log after it, and never in the database. {@code etcdutl
+ * check v2store} would also object to keys that are deleted, and to mere reads.
+ */
+public final class V2Keys {
+  /** The nodes that etcd looks for. It overlooks names that begin with an underscore. */
+  private static final Pattern COUNTED = Pattern.compile("/(?:1|2/[^/]+)/[^/_][^/]*");
+
+  private static final Pattern PARENT = Pattern.compile("/1|/2(?:/[^/]+)?");
+
+  // These are fields of etcd's message Request.
+  private static final int METHOD = 2;
+  private static final int PATH = 3;
+  private static final int EXPIRATION = 9;
+  private static final int TIME = 15;
+
+  /** When each node expires, in nanoseconds since 1970; 0 for never. */
+  private final Map<String, Long> nodes = new TreeMap<>();
+
+  private V2Keys() {}
+
+  /** Returns the name of one of them. etcd may run meanwhile. */
+  public static Optional<String> any(NodeFiles files) throws IOException, CorruptDataException {
+    MemberFiles member = new MemberFiles(files.member());
+    List<Segment> segments = MemberFiles.segments(member.logDirectory());
+    if (segments.isEmpty()) {
+      return Optional.empty();
+    }
+    LogSummary log = LogReader.read(segments, V2Requests::isRefused);
+    Optional<LogSnapshot> snapshot = member.newestSnapshot(log);
+    V2Keys keys = new V2Keys();
+    try {
+      if (snapshot.isPresent()) {
+        keys.read(member.snapshots().resolve(SnapshotFile.name(snapshot.get())));
+      }
+      for (LogEntry entry : log.kept()) {
+        if (entry.index() > snapshot.map(LogSnapshot::index).orElse(0L)) {
+          keys.apply(new MessageFields(V2Requests.request(entry)));
+        }
+      }
+    } catch (MalformedMessageException | IllegalStateException | DateTimeException e) {
+      throw new CorruptDataException(files.member(), e.getMessage());
+    }
+    return keys.nodes.keySet().stream()
+        .findFirst()
+        .map(path -> KeyNames.text(path.substring(2).getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private void read(Path snapshot) throws IOException {
+    try (JsonReader json =
+        new JsonReader(
+            new InputStreamReader(SnapshotFile.content(snapshot), StandardCharsets.UTF_8))) {
+      if (SnapshotMembers.enter(json, "Root")) {
+        readNode(json, "");
+      }
+    }
+  }
+
+  private void readNode(JsonReader json, String path) throws IOException {
+    json.beginObject();
+    while (json.hasNext()) {
+      String field = json.nextName();
+      if (field.equals("ExpireTime") && COUNTED.matcher(path).matches()) {
+        long seconds = OffsetDateTime.parse(json.nextString()).toEpochSecond();
+        nodes.put(path, TimeUnit.SECONDS.toNanos(Math.max(0, seconds)));
+      } else if (field.equals("Children")
+          && json.peek() == JsonToken.BEGIN_OBJECT
+          && (path.isEmpty() || PARENT.matcher(path).matches())) {
+        json.beginObject();
+        while (json.hasNext()) {
+          readNode(json, path + "/" + json.nextName());
+        }
+        json.endObject();
+      } else {
+        json.skipValue();
+      }
+    }
+    json.endObject();
+  }
+
+  /** Assumes that a request has succeeded. The directories that it creates outlast their keys. */
+  private void apply(MessageFields request) throws MalformedMessageException {
+    String method = request.text(METHOD);
+    String path = request.text(PATH) + (method.equals("POST") ? "/0" : "");
+    Matcher top = COUNTED.matcher(path);
+    if (method.equals("SYNC")) {
+      long now = request.number(TIME);
+      nodes.values().removeIf(end -> end != 0 && end <= now);
+    } else if (method.equals("DELETE")) {
+      nodes.remove(path);
+    } else if (!method.equals("QGET") && top.lookingAt()) {
+      nodes.put(
+          top.group(),
+          top.end() == path.length()
+              ? request.number(EXPIRATION)
+              : nodes.getOrDefault(top.group(), 0L));
+    }
+  }
+}

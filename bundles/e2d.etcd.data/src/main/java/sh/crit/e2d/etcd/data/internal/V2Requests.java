@@ -1,0 +1,73 @@
+package sh.crit.e2d.etcd.data.internal;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
+import sh.crit.e2d.etcd.data.internal.wal.LogReader;
+import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;
+import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.etcd.data.internal.wal.Segment;
+
+/**
+ * Finds requests of the v2 API in the part of a log that etcd reads at a start. From 3.6 on it
+ * refuses them, unless they only tell about a member or the cluster's version. 3.4 writes one each
+ * time that somebody asks for its /health.
+ *
+ * <p>etcd 3.6 refuses a log with requests of the v2 API, which etcd 3.4 writes whenever /health is
+ * called. So before an upgrade to 3.6, the old etcd is made to write a Raft snapshot.
+ */
+public final class V2Requests {
+  private static final Pattern METHOD = Pattern.compile("[A-Z]{3,8}");
+  private static final Pattern ALLOWED =
+      Pattern.compile("PUT /0/(?:members/[0-9a-f]{1,16}/attributes|version)");
+
+  private V2Requests() {}
+
+  /**
+   * Reads the whole log. No etcd may run on it.
+   *
+   * @throws IOException if it cannot be read
+   */
+  public static boolean remain(NodeFiles files) throws IOException {
+    MemberFiles member = new MemberFiles(files.member());
+    List<Segment> segments = MemberFiles.segments(member.logDirectory());
+    if (segments.isEmpty()) {
+      return false;
+    }
+    try {
+      LogSummary log = LogReader.read(segments, V2Requests::isRefused);
+      long read = member.newestSnapshot(log).map(LogSnapshot::index).orElse(0L);
+      return log.kept().stream().anyMatch(entry -> entry.index() > read);
+    } catch (CorruptDataException e) {
+      // etcd reports it better.
+      return false;
+    }
+  }
+
+  static boolean isRefused(LogEntry entry) {
+    if (entry.type() != LogEntry.NORMAL) {
+      return false;
+    }
+    try {
+      return request(entry).length > 0 && !isAllowed(entry);
+    } catch (MalformedMessageException e) {
+      return false;
+    }
+  }
+
+  /** Whether it is a request of the v2 API that only tells about a member or the version. */
+  static boolean isAllowed(LogEntry entry) throws MalformedMessageException {
+    MessageFields request = new MessageFields(request(entry));
+    return ALLOWED.matcher(request.text(2) + " " + request.text(3)).matches();
+  }
+
+  /** The request of the v2 API, bare or wrapped; nothing for other entries. */
+  static byte[] request(LogEntry entry) throws MalformedMessageException {
+    MessageFields fields = new MessageFields(entry.data());
+    return METHOD.matcher(fields.text(2)).matches() ? entry.data() : fields.bytes(2);
+  }
+}

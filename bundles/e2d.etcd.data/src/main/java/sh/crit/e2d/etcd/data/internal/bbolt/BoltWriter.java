@@ -1,0 +1,105 @@
+package sh.crit.e2d.etcd.data.internal.bbolt;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+
+/**
+ * Writes a new bbolt database from front to back. It has no free pages, and no bucket is inline;
+ * bbolt makes a small one inline when it next changes it. Not thread-safe.
+ */
+@SuppressWarnings("ByteBufferBackingArray") // It has allocated these buffers itself.
+public final class BoltWriter {
+  private static final int META = 4;
+  private static final int FREE_LIST = 16;
+  private static final int FREE_LIST_PAGE = 2;
+
+  private final OutputStream out;
+  private final int pageSize;
+  private final byte[] zeros;
+  private final BucketWriter root;
+  private long pages = FREE_LIST_PAGE;
+
+  /** Begins with blank meta pages, so that an unfinished file is no database. */
+  public BoltWriter(OutputStream out, int pageSize) throws IOException {
+    this.out = out;
+    this.pageSize = pageSize;
+    this.zeros = new byte[pageSize];
+    this.root = new BucketWriter(this, BoltPage.BUCKET_VALUE);
+    out.write(zeros);
+    out.write(zeros);
+    page(FREE_LIST, head(0), zeros, 0);
+  }
+
+  /** Fills a bucket. */
+  public interface Filler {
+    void fill(BucketWriter bucket) throws IOException, CorruptDataException;
+  }
+
+  /** Writes a bucket. The names must come in ascending order. */
+  public void bucket(String name, Filler content) throws IOException, CorruptDataException {
+    BucketWriter bucket = new BucketWriter(this, 0);
+    content.fill(bucket);
+    byte[] header = buffer(BoltPage.BUCKET_HEADER).putLong(bucket.finish()).array();
+    root.put(name.getBytes(StandardCharsets.UTF_8), header);
+  }
+
+  /** Writes the rest, and returns the meta pages, which must replace the beginning of the file. */
+  public byte[] finish() throws IOException {
+    long rootPage = root.finish();
+    out.flush();
+    ByteBuffer both = buffer(2 * pageSize);
+    for (int page = 0; page < 2; page++) {
+      int at = page * pageSize;
+      both.putLong(at, page).putShort(at + BoltPage.FLAGS, (short) META);
+      ByteBuffer raw = both.slice(at + Meta.OFFSET_IN_PAGE, Meta.BYTES).order(both.order());
+      // bbolt writes a transaction to the page of its parity. A snapshot of transaction 0 would
+      // get a second meta page with a number that has wrapped around.
+      new Meta(pageSize, rootPage, pages, 2L + page).write(raw, FREE_LIST_PAGE);
+    }
+    return both.array();
+  }
+
+  int pageSize() {
+    return pageSize;
+  }
+
+  /** Returns how many pages so many bytes take. */
+  int pagesFor(int bytes) {
+    return (bytes + pageSize - 1) / pageSize;
+  }
+
+  /** Returns room for the header and the elements of a page, positioned at the first element. */
+  static ByteBuffer head(int elements) {
+    return buffer(headBytes(elements)).position(BoltPage.HEADER);
+  }
+
+  static int headBytes(int elements) {
+    return BoltPage.HEADER + elements * BoltPage.ELEMENT;
+  }
+
+  /** Writes a page with its overflow, and returns its number. */
+  long page(int type, ByteBuffer head, byte[] data, int length) throws IOException {
+    long number = pages;
+    int bytes = head.capacity() + length;
+    int taken = pagesFor(bytes);
+    int elements = (head.capacity() - BoltPage.HEADER) / BoltPage.ELEMENT;
+    head.rewind()
+        .putLong(number)
+        .putShort((short) type)
+        .putShort((short) elements)
+        .putInt(taken - 1);
+    out.write(head.array());
+    out.write(data, 0, length);
+    out.write(zeros, 0, taken * pageSize - bytes);
+    pages += taken;
+    return number;
+  }
+
+  private static ByteBuffer buffer(int bytes) {
+    return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+  }
+}

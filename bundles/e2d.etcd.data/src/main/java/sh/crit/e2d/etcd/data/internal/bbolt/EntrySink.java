@@ -1,0 +1,16 @@
+package sh.crit.e2d.etcd.data.internal.bbolt;
+
+import java.io.IOException;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+
+/** Receives the entries of a bucket in the order of their keys. */
+public interface EntrySink {
+  /**
+   * Handles one entry.
+   *
+   * @param bytes holds the key, directly followed by the value, only during this call
+   * @param at where the key begins
+   */
+  void take(byte[] bytes, int at, int keyLength, int valueLength)
+      throws IOException, CorruptDataException;
+}

@@ -1,0 +1,63 @@
+package sh.crit.e2d.etcd.data.internal.wal;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The header of a record: {@code Record{1: type, 2: crc, 3: data}}.
+ *
+ * @param type see the constants
+ * @param crc the running checksum, this record's data included
+ * @param dataOffset bytes before the data
+ * @param dataLength bytes of data
+ */
+record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
+  static final long METADATA = 1;
+  static final long ENTRY = 2;
+  static final long STATE = 3;
+  static final long CRC = 4;
+  static final long SNAPSHOT = 5;
+
+  /** The longest header: three tags, a number of ten bytes, one of five, and a length of ten. */
+  static final int MAX = 3 + 10 + 5 + 10;
+
+  private static final int TYPE_TAG = (1 << 3) | WireFormat.WIRETYPE_VARINT;
+  private static final int CRC_TAG = (2 << 3) | WireFormat.WIRETYPE_VARINT;
+  private static final int DATA_TAG = (3 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+  /**
+   * Reads a header without its data.
+   *
+   * @param head the first bytes of the record, {@link #MAX} of them if there are that many
+   * @param length of the whole record according to its frame
+   * @return empty when the bytes are no record of this length
+   */
+  static Optional<RecordHeader> parse(byte[] head, long length) {
+    CodedInputStream in = CodedInputStream.newInstance(head);
+    long type = 0;
+    int crc = 0;
+    try {
+      while (in.getTotalBytesRead() < length) {
+        int tag = in.readTag();
+        if (tag == TYPE_TAG) {
+          type = in.readInt64();
+        } else if (tag == CRC_TAG) {
+          crc = in.readUInt32();
+        } else if (tag == DATA_TAG) {
+          long size = in.readUInt64();
+          int offset = in.getTotalBytesRead();
+          return size == length - offset
+              ? Optional.of(new RecordHeader(type, crc, offset, size))
+              : Optional.empty();
+        } else {
+          return Optional.empty();
+        }
+      }
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+    return Optional.of(new RecordHeader(type, crc, (int) length, 0));
+  }
+}

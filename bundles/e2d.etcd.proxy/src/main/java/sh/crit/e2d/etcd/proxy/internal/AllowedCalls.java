@@ -1,0 +1,132 @@
+package sh.crit.e2d.etcd.proxy.internal;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.AlarmRequest.AlarmAction;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import sh.crit.e2d.spi.etcd.EtcdStandby;
+
+/**
+ * The calls that change no key, lease or user. Those for members and their upkeep are among them,
+ * because the other nodes need them. A call that a later etcd adds is refused.
+ */
+public final class AllowedCalls {
+
+  /** The answer to all others. */
+  public static final String REFUSAL =
+      "e2d: this cluster is read-only: it is a standby, or another one has taken over; see e2d"
+          + " status";
+
+  private static final String TRANSACTION = "/etcdserverpb.KV/Txn";
+  private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";
+
+  static final String RANGE = "/etcdserverpb.KV/Range";
+
+  /** A flag for compression, and the length. */
+  private static final int MESSAGE_HEAD = 5;
+
+  private static final int FENCE_ID_BITS = 48;
+
+  private static final Pattern CALLS =
+      Pattern.compile(
+          "/etcdserverpb\\.(KV/Range(Stream)?|Watch/Watch|Lease/Lease(TimeToLive|Leases)"
+              + "|Cluster/MemberList"
+              + "|Maintenance/(Status|Defragment|Hash|HashKV|Snapshot|MoveLeader)"
+              + "|Auth/(Authenticate|AuthStatus|UserGet|UserList|RoleGet|RoleList))"
+              + "|/v3electionpb\\.Election/(Leader|Observe)|/grpc\\.health\\.v1\\.Health/\\w+");
+
+  private static final Pattern CALLS_OF_NODES =
+      Pattern.compile(
+          "/etcdserverpb\\.(Cluster/Member(Add|Remove|Update|Promote)|Maintenance/Downgrade)");
+
+  private static final Pattern PAGES =
+      Pattern.compile("/(health|metrics|version|(livez|readyz)(/\\w+)?)(\\?[\\w=&]*)?");
+
+  private AllowedCalls() {}
+
+  /**
+   * Whether a request for this path is passed on, whatever its content is.
+   *
+   * @param node whether the caller may be another node
+   */
+  static boolean allows(String path, boolean node) {
+    return CALLS.matcher(path).matches()
+        || isPage(path)
+        || (node && CALLS_OF_NODES.matcher(path).matches());
+  }
+
+  /**
+   * Whether a caller without a certificate may be a node, of this or an earlier version. That keeps
+   * etcdctl and other tools from a mistake; it stops nobody who pretends to be a node.
+   */
+  static boolean mayBeNode(String userAgent) {
+    // A node names the user agent of gRPC. Earlier versions named none in single calls.
+    return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
+  }
+
+  /** Whether the content of the request decides; see {@link #checked}. */
+  static boolean dependsOnContent(String path) {
+    return path.equals(TRANSACTION) || path.equals(ALARM);
+  }
+
+  static boolean isPage(String path) {
+    return PAGES.matcher(path).matches();
+  }
+
+  /**
+   * Returns the body that etcd gets for a gRPC call whose content decides; empty if it is refused.
+   * It is encoded anew, because etcd's parser can read the client's bytes as another request.
+   */
+  static Optional<byte[]> checked(String path, byte[] body) {
+    ByteBuffer in = ByteBuffer.wrap(body);
+    if (body.length < MESSAGE_HEAD || in.get() != 0 || in.getInt() != in.remaining()) {
+      return Optional.empty();
+    }
+    try {
+      return path.equals(ALARM)
+          ? Optional.of(AlarmRequest.parseFrom(in))
+              .filter(AllowedCalls::leavesFences)
+              .map(AllowedCalls::body)
+          : Optional.of(TxnRequest.parseFrom(in))
+              .filter(AllowedCalls::onlyReads)
+              .map(AllowedCalls::body);
+    } catch (InvalidProtocolBufferException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static byte[] body(MessageLite request) {
+    byte[] message = request.toByteArray();
+    return ByteBuffer.allocate(MESSAGE_HEAD + message.length)
+        .put((byte) 0)
+        .putInt(message.length)
+        .put(message)
+        .array();
+  }
+
+  /** A fence is raised and lifted by a node on its own member, which it calls directly. */
+  private static boolean leavesFences(AlarmRequest request) {
+    boolean fence = (request.getMemberID() ^ EtcdStandby.FENCE_MARK) >>> FENCE_ID_BITS == 0;
+    return request.getUnknownFields().asMap().isEmpty()
+        && (request.getAction() == AlarmAction.GET
+            || (request.getAction() == AlarmAction.DEACTIVATE && !fence));
+  }
+
+  private static boolean onlyReads(TxnRequest request) {
+    return request.getUnknownFields().asMap().isEmpty()
+        && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+            .allMatch(AllowedCalls::onlyReads);
+  }
+
+  private static boolean onlyReads(RequestOp operation) {
+    return operation.getUnknownFields().asMap().isEmpty()
+        && (operation.hasRequestRange()
+            || (operation.hasRequestTxn() && onlyReads(operation.getRequestTxn())));
+  }
+}

@@ -1,0 +1,196 @@
+package sh.crit.e2d.etcd.proxy.internal;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
+
+/**
+ * Passes the frames of one connection between a client and etcd, without the calls that write.
+ * Client and etcd control the flow between themselves, so answers of any size need no memory here,
+ * and a client's pings tell it whether etcd lives.
+ *
+ * <p>etcd gets headers and checked requests as they were understood here, never the client's bytes.
+ * A refused call reaches it as one that was cancelled before its content, so both ends count the
+ * same streams.
+ */
+final class Http2Relay extends Http2Peer.Forwarder {
+
+  /** Half of the smallest window, so that transactions that are held back stop no other call. */
+  private static final int MAX_HELD = 1 << 15;
+
+  private static final int MAX_TRANSACTIONS = 1024;
+  private static final int REQUEST_HEADER_BYTES = 1 << 13;
+  private static final int ANSWER_HEADER_BYTES = 1 << 20;
+  private static final String FAILED_PRECONDITION = "9";
+
+  private final Http2Peer client;
+  private final Http2Peer etcd;
+  private final Predicate<String> node;
+  private final CountDownLatch greeted = new CountDownLatch(1);
+
+  /** Calls whose content decides and whose end has not arrived, by stream. */
+  private final Map<Integer, HeldCall> held = new HashMap<>();
+
+  private static final class HeldCall {
+    private final String path;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+
+    /** The bytes that the client has counted against its window, which include padding. */
+    private int counted;
+
+    HeldCall(String path) {
+      this.path = path;
+    }
+  }
+
+  /**
+   * @param node whether the client may be another node, given the user agent of its call
+   */
+  Http2Relay(Http2Peer client, Http2Peer etcd, Predicate<String> node) {
+    super(etcd);
+    this.client = client;
+    this.etcd = etcd;
+    this.node = node;
+  }
+
+  /** Passes on what etcd sends, until the connection ends. */
+  void answers() throws IOException, Http2Exception {
+    try {
+      etcd.read(
+          new Http2Peer.Forwarder(client) {
+            @Override
+            public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+                throws Http2Exception {
+              super.onSettingsRead(ctx, settings);
+              greeted.countDown();
+            }
+          },
+          ANSWER_HEADER_BYTES);
+    } finally {
+      greeted.countDown();
+    }
+  }
+
+  /** Passes on what the client sends after its preface, until the connection ends. */
+  void requests() throws IOException, Http2Exception {
+    client.read(this, REQUEST_HEADER_BYTES);
+  }
+
+  @Override
+  public void onHeadersRead(
+      ChannelHandlerContext ctx, int stream, Http2Headers headers, int padding, boolean end)
+      throws Http2Exception {
+    if (headers.getAll(":path").size() != 1
+        || held.containsKey(stream)
+        || held.size() > MAX_TRANSACTIONS) {
+      throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "these are not the headers of a call");
+    }
+    String path = headers.path().toString();
+    boolean checked = AllowedCalls.dependsOnContent(path) && !end;
+    if (checked) {
+      held.put(stream, new HeldCall(path));
+    }
+    String agent = String.join(" ", headers.getAll("user-agent"));
+    if (checked || AllowedCalls.allows(path, node.test(agent))) {
+      etcd.headers(stream, headers, end);
+      return;
+    }
+    Http2Headers harmless =
+        new DefaultHttp2Headers()
+            .method("POST")
+            .scheme("https")
+            .authority("127.0.0.1")
+            .path(AllowedCalls.RANGE)
+            .add("content-type", "application/grpc")
+            .add("te", "trailers");
+    etcd.headers(stream, harmless, false);
+    refuse(stream, headers.getAll("content-type").toString().contains("grpc"));
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
+      throws Http2Exception {
+    HeldCall call = held.get(stream);
+    if (call == null) {
+      return super.onDataRead(ctx, stream, data, padding, end);
+    }
+    call.counted += data.readableBytes() + padding;
+    call.body.writeBytes(ByteBufUtil.getBytes(data));
+    if (end) {
+      release(stream, call);
+    } else if (held.values().stream().mapToInt(each -> each.counted).sum() >= MAX_HELD) {
+      refuse(stream, true);
+    }
+    return 0;
+  }
+
+  @Override
+  public void onRstStreamRead(ChannelHandlerContext ctx, int stream, long error)
+      throws Http2Exception {
+    etcd.reset(stream, error);
+    forget(stream, 0);
+  }
+
+  /** etcd never gets more bytes than the client has counted. */
+  private void release(int stream, HeldCall call) throws Http2Exception {
+    Optional<byte[]> checked =
+        AllowedCalls.checked(call.path, call.body.toByteArray())
+            .filter(body -> body.length <= call.counted);
+    if (checked.isPresent()) {
+      etcd.data(stream, Unpooled.wrappedBuffer(checked.get()), 0, true);
+      forget(stream, checked.get().length);
+    } else {
+      refuse(stream, true);
+    }
+  }
+
+  /**
+   * Answers first, because etcd may reset the stream when it is cancelled. etcd drops what follows
+   * on the stream.
+   */
+  private void refuse(int stream, boolean grpc) throws Http2Exception {
+    Http2Headers answer =
+        new DefaultHttp2Headers()
+            .status(grpc ? "200" : "403")
+            .add("content-type", "application/grpc")
+            .add("grpc-status", FAILED_PRECONDITION)
+            .add("grpc-message", AllowedCalls.REFUSAL);
+    greetedClient().headers(stream, answer, true);
+    etcd.reset(stream, Http2Error.CANCEL.code());
+    forget(stream, 0);
+  }
+
+  /** If the call was held, the client may send as many more bytes as etcd did not get of it. */
+  private void forget(int stream, int passedOn) throws Http2Exception {
+    HeldCall call = held.remove(stream);
+    if (call != null && call.counted > passedOn) {
+      greetedClient().widenWindow(Http2CodecUtil.CONNECTION_STREAM_ID, call.counted - passedOn);
+    }
+  }
+
+  /** The first frame that a client gets must be etcd's settings. */
+  private Http2Peer greetedClient() throws Http2Exception {
+    try {
+      greeted.await();
+      return client;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new Http2Exception(Http2Error.INTERNAL_ERROR, "interrupted", e);
+    }
+  }
+}

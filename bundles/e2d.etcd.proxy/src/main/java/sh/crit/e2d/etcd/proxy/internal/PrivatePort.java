@@ -1,0 +1,74 @@
+package sh.crit.e2d.etcd.proxy.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+
+/**
+ * The client port of an etcd that is read-only for clients: on loopback, and for this node's own
+ * certificate alone. etcd has no such mode; its roles would lock out clients without a user, and
+ * its alarms the node too.
+ */
+public final class PrivatePort {
+
+  private static final String LISTEN = "--listen-client-urls=";
+  private static final String CERTIFICATE = "--cert-file=";
+
+  /** Flags for the port of clients, which {@link ReadOnlyProxy} serves instead. */
+  private static final Pattern OF_CLIENTS =
+      Pattern.compile(
+          "--(listen-client(-http)?-urls|cert-file|key-file|trusted-ca-file|client-cert-auth|client-crl-file"
+              + "|client-(cert|key)-file|client-cert-allowed-hostname|max-txn-ops|max-request-bytes)=.*");
+
+  private PrivatePort() {}
+
+  /** Changes the command line of an etcd, and creates the keys that it names. */
+  public static List<String> arguments(List<String> usual, PrivatePortKeys keys)
+      throws IOException {
+    keys.renew();
+    PemFiles pem = keys.own();
+    List<String> line = new ArrayList<>(usual);
+    line.removeIf(argument -> OF_CLIENTS.matcher(argument).matches());
+    line.replaceAll(PrivatePort::withOwnSuite);
+    try (ServerSocket free = new ServerSocket(0, 1, loopback())) {
+      line.add(LISTEN + "https://127.0.0.1:" + free.getLocalPort());
+    }
+    line.add(CERTIFICATE + pem.cert());
+    line.add("--key-file=" + pem.key());
+    line.add("--trusted-ca-file=" + pem.caCert());
+    line.add("--client-cert-auth=true");
+    // A range that the primary deleted in one operation arrives as a list of all its keys.
+    line.add("--max-txn-ops=100000000");
+    line.add("--max-request-bytes=" + (1 << 28));
+    return line;
+  }
+
+  /**
+   * The suites hold for the port of peers too, so they stay. The key of the private port is one of
+   * an elliptic curve; if no suite fits it, the peers have RSA keys and cannot use the added one.
+   */
+  private static String withOwnSuite(String argument) {
+    return argument.startsWith("--cipher-suites=TLS") && !argument.contains("_ECDSA_")
+        ? argument + ",TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+        : argument;
+  }
+
+  /** The private URL in the command line of an etcd; empty if clients reach it themselves. */
+  public static Optional<String> url(List<String> arguments, PrivatePortKeys keys) {
+    return arguments.stream()
+        .filter(argument -> argument.startsWith(LISTEN))
+        .filter(argument -> arguments.contains(CERTIFICATE + keys.own().cert()))
+        .map(argument -> argument.substring(LISTEN.length()))
+        .findFirst();
+  }
+
+  static InetAddress loopback() throws IOException {
+    return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+  }
+}

@@ -1,0 +1,209 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import com.google.protobuf.CodedOutputStream;
+import io.etcd.jetcd.api.AlarmMember;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.AlarmRequest.AlarmAction;
+import io.etcd.jetcd.api.AlarmType;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.etcd.data.internal.AuthReader;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.DatabaseMetadata;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.data.internal.LiveFile;
+import sh.crit.e2d.etcd.data.internal.MemberFiles;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
+import sh.crit.e2d.etcd.data.internal.wal.LogReader;
+import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.etcd.data.internal.wal.RequestAppender;
+import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.spi.etcd.MemberRemains.Applied;
+
+/**
+ * How far a member's database has come, and the committed entries of its log that it lacks. Entries
+ * that the log does not show as committed are left out, because other members may have replaced
+ * them. Only a sole voter's entries are all committed.
+ */
+public final class Backlog {
+  /** Fields of etcd's message InternalRaftRequest. */
+  private static final int ALARM = 10;
+
+  private static final int HEADER = 100;
+
+  /** Its fields about members and versions, which do not fit the cluster of a scratch etcd. */
+  private static final int[] OF_CLUSTER = {1300, 1301, 1302, 9900};
+
+  private final Path database;
+  private final Applied applied;
+  private final List<LogEntry> entries;
+
+  private Backlog(Path database, Applied applied, List<LogEntry> entries) {
+    this.database = database;
+    this.applied = applied;
+    this.entries = entries;
+  }
+
+  /** Reads etcd's member directory; empty if nothing was ever applied there. */
+  public static Optional<Backlog> read(Path member)
+      throws IOException, CorruptDataException, E2dException {
+    MemberFiles files = new MemberFiles(member);
+    List<Segment> segments = MemberFiles.segments(files.logDirectory());
+    Path path = files.database();
+    if (segments.isEmpty()) {
+      return Optional.empty();
+    }
+    DatabaseMetadata database = metadata(path);
+    long index = database.consistentIndex();
+    int begun = (int) segments.stream().filter(s -> s.firstIndex() <= index).count();
+    LogSummary log =
+        LogReader.read(
+            segments.subList(Math.max(0, begun - 1), segments.size()), e -> e.index() > index);
+    Applied applied =
+        new Applied(
+            log.clusterId(),
+            log.memberId(),
+            database.removed().contains(log.memberId())
+                || database.members().stream().anyMatch(m -> m.id() == log.memberId()),
+            database.term() == 0 ? log.lastTerm() : database.term(),
+            index,
+            database.revision(),
+            AuthReader.version(path),
+            DatabaseReader.clusterVersion(path),
+            Files.getLastModifiedTime(path).toInstant());
+    return Optional.of(new Backlog(path, applied, committed(database, log)));
+  }
+
+  private static List<LogEntry> committed(DatabaseMetadata database, LogSummary log) {
+    long index = database.consistentIndex();
+    List<LogEntry> entries = new ArrayList<>();
+    long commit = isAlone(database, log) ? log.lastIndex() : log.commit();
+    for (LogEntry entry : log.kept()) {
+      // There is a gap before a snapshot of the leader that the member has not taken in.
+      if (entry.index() <= commit && entry.index() == index + entries.size() + 1) {
+        entries.add(entry);
+      }
+    }
+    return entries;
+  }
+
+  private static boolean isAlone(DatabaseMetadata database, LogSummary log) {
+    List<Long> voters =
+        database.members().stream().filter(m -> !m.learner()).map(Member::id).toList();
+    return voters.equals(List.of(log.memberId()))
+        && log.kept().stream().allMatch(entry -> entry.type() == LogEntry.NORMAL);
+  }
+
+  private static DatabaseMetadata metadata(Path path) throws IOException {
+    return LiveFile.read(path, (file, bytes) -> new DatabaseReader(path).read(file.root()));
+  }
+
+  /** Returns the last entry that is in the database of an etcd that may be running. */
+  public static long appliedIndex(Path database) throws IOException {
+    return metadata(database).consistentIndex();
+  }
+
+  public Applied applied() {
+    return applied;
+  }
+
+  /** Describes a copy to which the backlog was applied, by its position in the member's log. */
+  public Applied appliedIn(Path copy) throws IOException, E2dException {
+    LogEntry last = entries.get(entries.size() - 1);
+    return new Applied(
+        applied.clusterId(),
+        applied.memberId(),
+        applied.admitted(),
+        last.term(),
+        last.index(),
+        metadata(copy).revision(),
+        AuthReader.version(copy),
+        applied.clusterVersion(),
+        applied.written());
+  }
+
+  public boolean hasRequests() throws CorruptDataException {
+    return !requests().isEmpty();
+  }
+
+  private List<byte[]> requests() throws CorruptDataException {
+    List<byte[]> requests = new ArrayList<>();
+    for (LogEntry entry : entries) {
+      try {
+        if (entry.type() == LogEntry.NORMAL && concernsData(new MessageFields(entry.data()))) {
+          requests.add(entry.data());
+        }
+      } catch (MalformedMessageException e) {
+        throw new CorruptDataException(database, "entry " + entry.index() + ": " + e.getMessage());
+      }
+    }
+    return requests;
+  }
+
+  private static boolean concernsData(MessageFields request) throws MalformedMessageException {
+    for (int field : OF_CLUSTER) {
+      if (!request.repeated(field).isEmpty()) {
+        return false;
+      }
+    }
+    return !request.repeated(HEADER).isEmpty();
+  }
+
+  /**
+   * Appends the requests to the log of a member that was restored from the database.
+   *
+   * @return the index that its database reaches when it has them all
+   */
+  public long appendTo(Path member) throws IOException, CorruptDataException {
+    List<byte[]> all = new ArrayList<>();
+    // A restore drops the alarms, and without them etcd would accept writes that it has refused.
+    for (byte[] raised : alarms()) {
+      all.add(alarm(AlarmAction.ACTIVATE, AlarmMember.parseFrom(raised)));
+    }
+    all.addAll(requests());
+    // etcd saves its index only with a change, and the last request may make none.
+    AlarmMember nobody =
+        AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
+    all.add(alarm(AlarmAction.ACTIVATE, nobody));
+    all.add(alarm(AlarmAction.DEACTIVATE, nobody));
+    List<Segment> segments = MemberFiles.segments(new MemberFiles(member).logDirectory());
+    return RequestAppender.append(LogReader.read(segments, entry -> false), all);
+  }
+
+  private List<byte[]> alarms() throws IOException, CorruptDataException {
+    List<byte[]> alarms = new ArrayList<>();
+    try (BoltFile file = BoltFile.open(database)) {
+      Optional<BoltBucket> bucket = file.root().bucket("alarm");
+      if (bucket.isPresent()) {
+        bucket.get().forEach((key, value) -> alarms.add(key));
+      }
+    }
+    return alarms;
+  }
+
+  private static byte[] alarm(AlarmAction action, AlarmMember alarm) throws IOException {
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(message);
+    out.writeMessage(
+        ALARM,
+        AlarmRequest.newBuilder()
+            .setAction(action)
+            .setMemberID(alarm.getMemberID())
+            .setAlarmValue(alarm.getAlarmValue())
+            .build());
+    out.writeByteArray(HEADER, new byte[0]);
+    out.flush();
+    return message.toByteArray();
+  }
+}

@@ -1,0 +1,66 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+
+/**
+ * Writes a file to the disk while another process fills it. etcd's tool copies the database and
+ * scans it before it syncs, and the disk would be idle until then.
+ */
+final class EarlySync implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 10;
+
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** Completes with the failure, or with null. */
+  private final CompletableFuture<IOException> work;
+
+  /** Returns when everything in a file is on the disk. */
+  interface Sync {
+    void of(Path file) throws IOException;
+  }
+
+  /**
+   * @param file need not exist yet
+   */
+  EarlySync(Path file, Sync sync) {
+    work =
+        CompletableFuture.supplyAsync(
+            () -> failureOfSyncing(file, sync),
+            task -> DaemonThreads.named("e2d-restore-sync").newThread(task).start());
+  }
+
+  private IOException failureOfSyncing(Path file, Sync sync) {
+    try {
+      while (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (Files.exists(file)) {
+          sync.of(file);
+        }
+      }
+      return null;
+    } catch (IOException e) {
+      return e;
+    } catch (InterruptedException e) {
+      return new IOException("interrupted", e);
+    }
+  }
+
+  /**
+   * Waits for the last sync.
+   *
+   * @throws IOException if one has failed: the kernel may not tell that to the other process too
+   */
+  @Override
+  public void close() throws IOException {
+    closed.countDown();
+    IOException failure = work.join();
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
+import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.MemberRemains;
+
+/** The database of this node's member, or a copy to which its {@link Backlog} was applied. */
+final class FileRemains implements MemberRemains {
+  private final NodeFiles files;
+  private final ScratchRunner scratches;
+  private final Backlog backlog;
+  private final Optional<ScratchHandle> copy;
+  private final Path database;
+  private final Applied applied;
+
+  private FileRemains(
+      NodeFiles files, ScratchRunner scratches, Backlog backlog, Optional<ScratchHandle> copy)
+      throws IOException, E2dException {
+    this.files = files;
+    this.scratches = scratches;
+    this.backlog = backlog;
+    this.copy = copy;
+    this.database = copy.map(scratch -> scratch.files().database()).orElse(files.database());
+    this.applied = copy.isPresent() ? backlog.appliedIn(database) : backlog.applied();
+  }
+
+  static Optional<MemberRemains> open(NodeFiles files, ScratchRunner scratches)
+      throws E2dException {
+    try {
+      Optional<Backlog> backlog = Backlog.read(files.member());
+      return backlog.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new FileRemains(files, scratches, backlog.get(), Optional.empty()));
+    } catch (IOException | CorruptDataException e) {
+      throw unreadable(files, e);
+    }
+  }
+
+  @Override
+  public Applied applied() {
+    return applied;
+  }
+
+  @Override
+  public RecordReader records() {
+    return new RecordReader(database);
+  }
+
+  @Override
+  public long grantedTtl(long lease) throws E2dException {
+    return records().grantedTtl(lease);
+  }
+
+  @Override
+  public EtcdContent.Snapshot snapshot() throws E2dException {
+    try {
+      return new FileSnapshot(database);
+    } catch (IOException | CorruptDataException e) {
+      throw unreadable(files, e);
+    }
+  }
+
+  @Override
+  public Optional<MemberRemains> completed() throws E2dException {
+    try {
+      if (copy.isPresent() || !backlog.hasRequests()) {
+        return Optional.empty();
+      }
+      ScratchHandle scratch = scratches.apply(database, backlog, files.home().resolve("remains"));
+      try {
+        return Optional.of(new FileRemains(files, scratches, backlog, Optional.of(scratch)));
+      } catch (IOException | E2dException e) {
+        scratch.close();
+        throw e;
+      }
+    } catch (IOException | CorruptDataException e) {
+      throw unreadable(files, e);
+    }
+  }
+
+  private static E2dException unreadable(NodeFiles files, Exception cause) {
+    return new E2dException(
+        Thread.currentThread().isInterrupted() ? ErrorCode.CANCELLED : ErrorCode.STORAGE_UNUSABLE,
+        "etcd.remains",
+        files.member().toString(),
+        "the member's data cannot be read: "
+            + (cause instanceof IOException io ? FileErrors.fileAndReason(io) : cause.getMessage()),
+        cause);
+  }
+
+  @Override
+  public void close() {
+    copy.ifPresent(ScratchHandle::close);
+  }
+}

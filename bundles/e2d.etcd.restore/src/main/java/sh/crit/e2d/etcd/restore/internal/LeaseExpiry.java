@@ -1,0 +1,303 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.etcd.client.internal.LeaseCalls;
+import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
+import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+
+/**
+ * Restores a database without the leases that have expired since it was backed up, and without
+ * their keys. A new database is written for that. In one that the writer does not know, a scratch
+ * etcd revokes them.
+ *
+ * <p>Every founder of a cluster does this by itself, and all must end with the same revisions. So
+ * the leases are revoked in the order of their IDs, and a scratch etcd's result is only used if
+ * exactly these are missing: a lease that expired by itself would have taken a revision out of this
+ * order.
+ */
+final class LeaseExpiry {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LeaseExpiry.class);
+  private static final String OPERATION = "etcd.restore";
+  private static final String MARK = ".e2d-ageing";
+  private static final int ATTEMPTS = 3;
+
+  /** The field of etcd's message Lease. */
+  private static final int TTL = 2;
+
+  private final ScratchRunner scratches;
+  private final MemberRestorer restorer;
+  private final WriterChoice writers;
+
+  LeaseExpiry(ScratchRunner scratches, MemberRestorer restorer, WriterChoice writers) {
+    this.writers = writers;
+    this.scratches = scratches;
+    this.restorer = restorer;
+  }
+
+  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#restore}. */
+  void restore(Order order) throws E2dException {
+    if (!mayChangeLeases(order)) {
+      restorer.restore(order);
+    } else if (order.hashed() || !restoredByWriter(order)) {
+      // Only etcd's tool checks the hash, which it does before a scratch etcd starts.
+      restoreByEtcd(order);
+    }
+  }
+
+  /** Tells without reading the keys, so that most small clusters are not written twice. */
+  private static boolean mayChangeLeases(Order order) throws E2dException {
+    if (order.age().compareTo(Duration.ZERO) <= 0 && order.leases().equals(KnownLeases.NONE)) {
+      return false;
+    }
+    Set<Long> missing = alive(order);
+    AtomicBoolean changes = new AtomicBoolean();
+    read(
+        order.database(),
+        (id, ttl) -> {
+          missing.remove(id);
+          boolean stays =
+              ttl > 0
+                  && !order.leases().dependsOnKeys(id)
+                  && restoredTtl(order, id, ttl, KnownLeases.ANY_KEYS) == ttl
+                  && restoredTtl(order, id, ttl, 0) == ttl;
+          changes.compareAndSet(false, !stays);
+        });
+    return changes.get() || !missing.isEmpty();
+  }
+
+  private static Set<Long> alive(Order order) {
+    return order.leases().alive().stream()
+        .map(KnownLeases.Lease::id)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static long restoredTtl(Order order, long id, long ttl, long keys) {
+    return order.leases().restoredTtl(id, ttl, keys, order.age().toSeconds());
+  }
+
+  private static void log(Order order, long revoked) {
+    if (revoked > 0) {
+      LOGGER
+          .atInfo()
+          .addKeyValue("database", order.database())
+          .addKeyValue("age", order.age())
+          .addKeyValue("revoked", revoked)
+          .log("leases have expired since the backup; they and their keys are not restored");
+    }
+  }
+
+  /** Returns false if the writer does not know the database. */
+  private boolean restoredByWriter(Order order) throws E2dException {
+    Path workDir = workDir(order);
+    try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
+      // Founders may have different quotas, so none decides whether old revisions stay.
+      OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_ROOM;
+      Optional<DirectWriter> known =
+          writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
+      if (known.isEmpty()) {
+        return false;
+      }
+      try (DirectWriter writer = known.get()) {
+        log(order, writer.expire(order.age(), order.leases()));
+        writer.finish(temporary.product(), old, share -> {});
+      }
+      restoreFrom(temporary.product(), order);
+      return true;
+    } catch (InterruptedException e) {
+      throw MemberRestorer.cancelled(order.into(), e);
+    } catch (IOException e) {
+      throw unusable(workDir, "cannot be created", e);
+    }
+  }
+
+  private static Path workDir(Order order) {
+    Path into = order.into().toAbsolutePath().normalize();
+    return into.resolveSibling(into.getFileName() + MARK);
+  }
+
+  private void restoreFrom(Path database, Order order) throws E2dException {
+    restorer.restore(
+        new Order(
+            database,
+            false,
+            order.into(),
+            order.name(),
+            order.founders(),
+            order.token(),
+            order.bumpRevision(),
+            Duration.ZERO,
+            order.revision(),
+            KnownLeases.NONE,
+            order.index(),
+            order.login()));
+  }
+
+  private void restoreByEtcd(Order order) throws E2dException {
+    SortedMap<Long, Long> ttls = new TreeMap<>();
+    read(order.database(), ttls::put);
+    for (int attempt = 1; !restored(order, ttls, pace(attempt)); attempt++) {
+      if (attempt == ATTEMPTS) {
+        throw new E2dException(
+            ErrorCode.FAILED,
+            OPERATION,
+            order.database().toString(),
+            "leases of "
+                + order.database()
+                + " expired before they were revoked, "
+                + ATTEMPTS
+                + " times");
+      }
+    }
+  }
+
+  /** A large database takes longer to load, and a lease to revoke, than short leases last. */
+  private static Pace pace(int attempt) {
+    return attempt < ATTEMPTS ? Pace.USUAL : Pace.PATIENT;
+  }
+
+  /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
+  private boolean restored(Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
+    try (ScratchHandle scratch =
+        scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
+      Optional<Set<Long>> expected = changed(scratch.endpoint(), order, ttls, pace);
+      if (expected.isEmpty()) {
+        return false;
+      }
+      Path database = scratch.finish();
+      Set<Long> left = new HashSet<>();
+      read(database, (id, ttl) -> left.add(id));
+      if (!left.equals(expected.get())) {
+        return false;
+      }
+      restoreFrom(database, order);
+      return true;
+    }
+  }
+
+  /**
+   * Changes the leases of a scratch etcd as the writer would, and returns those that must be left.
+   * A lease counts as having keys unless its fingerprint matters.
+   */
+  private static Set<Long> change(
+      String endpoint, ChannelPool channels, Order order, SortedMap<Long, Long> ttls)
+      throws E2dException {
+    KnownLeases known = order.leases();
+    LeaseCalls calls = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
+    ChangesClient changes = new ChangesClient(channels);
+    List<Long> asked = ttls.keySet().stream().filter(known::dependsOnKeys).toList();
+    Map<Long, Long> found = changes.fingerprints(endpoint, asked, ScratchHandle.NO_DEADLINE);
+    List<Long> expired = new ArrayList<>();
+    SortedMap<Long, KnownLeases.Lease> heirs = new TreeMap<>();
+    Set<Long> left = new HashSet<>();
+    for (long id : ttls.keySet()) {
+      long ttl = ttls.get(id);
+      long keys = found.getOrDefault(id, KnownLeases.ANY_KEYS);
+      if (restoredTtl(order, id, ttl, keys) == 0) {
+        expired.add(id);
+      } else {
+        OptionalLong heir = known.heir(id, ttl, keys);
+        heir.ifPresent(to -> heirs.put(id, new KnownLeases.Lease(to, ttl, KnownLeases.Fate.ALIVE)));
+        left.add(heir.orElse(id));
+      }
+    }
+    log(order, expired.size());
+    changes.revoke(endpoint, expired, ScratchHandle.NO_DEADLINE);
+    changes.replace(endpoint, heirs, ScratchHandle.NO_DEADLINE);
+    for (KnownLeases.Lease lease : known.alive()) {
+      boolean mayReturn =
+          known.strict() ? !heirs.containsKey(lease.id()) : !ttls.containsKey(lease.id());
+      if (mayReturn && left.add(lease.id())) {
+        calls.grant(lease.id(), lease.ttlSeconds());
+      }
+    }
+    return left;
+  }
+
+  private static Optional<Set<Long>> changed(
+      String endpoint, Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
+    try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
+      return Optional.of(change(endpoint, channels, order, ttls));
+    } catch (E2dException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new E2dException(ErrorCode.CANCELLED, OPERATION, endpoint, e.getMessage(), e);
+      }
+      if (e.code() != ErrorCode.NOT_FOUND && pace == Pace.PATIENT) {
+        throw e;
+      }
+      LOGGER.debug("a lease expired before it was revoked, or that took too long", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Passes on the ID and the granted seconds of each lease in a database that no etcd uses. */
+  private static void read(Path database, BiConsumer<Long, Long> leases) throws E2dException {
+    try (BoltFile file = BoltFile.open(database)) {
+      Optional<BoltBucket> bucket = file.root().bucket("lease");
+      if (bucket.isPresent()) {
+        bucket
+            .get()
+            .forEach((key, value) -> leases.accept(id(database, key), ttl(database, value)));
+      }
+    } catch (CorruptDataException e) {
+      throw new E2dException(
+          ErrorCode.SNAPSHOT_DAMAGED, OPERATION, database.toString(), e.getMessage(), e);
+    } catch (IOException e) {
+      throw unusable(database, "cannot be read", e);
+    }
+  }
+
+  private static E2dException unusable(Path path, String what, IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        OPERATION,
+        path.toString(),
+        path + " " + what + ": " + FileErrors.reason(e),
+        e);
+  }
+
+  private static long id(Path database, byte[] key) throws CorruptDataException {
+    if (key.length != Long.BYTES) {
+      throw new CorruptDataException(database, "has a lease without an ID");
+    }
+    return ByteBuffer.wrap(key).getLong();
+  }
+
+  private static long ttl(Path database, byte[] lease) throws CorruptDataException {
+    try {
+      return new MessageFields(lease).number(TTL);
+    } catch (MalformedMessageException e) {
+      throw new CorruptDataException(database, "has an unreadable lease: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.etcd.internal.program.ProcessTable;
+
+/**
+ * Finds processes that a killed appliance has left behind, by an argument that contains a path that
+ * only e2d uses.
+ */
+final class LeftoverProcesses {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LeftoverProcesses.class);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+  private static final long POLL_NANOS = Duration.ofMillis(5).toNanos();
+
+  private LeftoverProcesses() {}
+
+  /**
+   * Kills every process with this argument; none of them has data that anybody needs.
+   *
+   * @param path the path in the argument
+   * @throws IOException if one does not end, so that its files must not be touched
+   */
+  static void end(String argument, Path path) throws IOException {
+    for (ProcessHandle handle : ProcessTable.withArgument(argument, path)) {
+      LOGGER
+          .atInfo()
+          .addKeyValue("pid", handle.pid())
+          .addKeyValue("argument", argument)
+          .log("ending a process that an earlier appliance left behind");
+      handle.destroyForcibly();
+      awaitEnd(handle);
+    }
+    List<Long> left =
+        ProcessTable.withArgument(argument, path).stream().map(ProcessHandle::pid).toList();
+    if (!left.isEmpty()) {
+      throw new IOException("processes " + left + " with " + argument + " do not end");
+    }
+  }
+
+  private static void awaitEnd(ProcessHandle handle) {
+    long end = System.nanoTime() + END_TIMEOUT.toNanos();
+    while (ProcessInfo.isAlive(handle) && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.data.internal.IndexRaiser;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.etcd.data.internal.bbolt.BucketEraser;
+import sh.crit.e2d.etcd.internal.program.BinaryLocator;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.PeerNames;
+import sh.crit.e2d.etcd.restore.internal.writer.RevisionRaiser;
+import sh.crit.e2d.etcd.restore.internal.writer.UserRecords;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/** Creates member data with etcd's tool, either complete and durable or not at all. */
+final class MemberRestorer {
+  private static final Logger LOGGER = LoggerFactory.getLogger(MemberRestorer.class);
+  private static final String OPERATION = "etcd.restore";
+
+  /** With less free space than this, a failure without output counts as a full disk. */
+  private static final long FULL = 1024 * 1024;
+
+  private final BinaryLocator etcd;
+  private final FreeSpace space;
+  private final Set<Path> running = ConcurrentHashMap.newKeySet();
+
+  MemberRestorer(BinaryLocator etcd, FreeSpace space) {
+    this.etcd = etcd;
+    this.space = space;
+  }
+
+  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#restore}. */
+  void restore(Order order) throws E2dException {
+    Path into = order.into().toAbsolutePath().normalize();
+    if (!running.add(into)) {
+      throw refusal(into, "is already being created");
+    }
+    try {
+      make(order, into);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          OPERATION,
+          into.toString(),
+          into + " cannot be created: " + FileErrors.reason(e),
+          e);
+    } catch (InterruptedException e) {
+      throw cancelled(into, e);
+    } finally {
+      running.remove(into);
+    }
+  }
+
+  static E2dException cancelled(Path into, InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new E2dException(
+        ErrorCode.CANCELLED, OPERATION, into.toString(), into + " was not created: interrupted", e);
+  }
+
+  /**
+   * Whether the revision is raised, which compacts all earlier ones. The target's parent must
+   * exist.
+   */
+  boolean bumps(Order order) throws E2dException, InterruptedException {
+    Path directory = order.into().toAbsolutePath().normalize().getParent();
+    return order.revision() > 0 || (order.bumpRevision() > 0 && toolBumps(directory));
+  }
+
+  /** Whether etcd's tool can raise the revision. It is asked in a directory that exists. */
+  boolean toolBumps(Path directory) throws E2dException, InterruptedException {
+    return RestoreTool.beside(etcd.locate()).bumps(directory);
+  }
+
+  private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {
+    String dataVersion = DatabaseReader.clusterVersion(order.database());
+    EtcdBinary binary = etcd.locate(dataVersion);
+    RestoreTool tool = RestoreTool.beside(binary);
+    if (FileTree.exists(into)) {
+      throw refusal(into, "already exists; a restore never overwrites data");
+    }
+    requireReadable(order);
+    PeerNames.require(order.founders(), order.name());
+    try (RestoreDirectory temporary = RestoreDirectory.beside(into)) {
+      requireRoom(order, into);
+      boolean bump =
+          order.revision() == 0 && order.bumpRevision() > 0 && tool.bumps(into.getParent());
+      Path restored = temporary.product().resolve("member/snap/db");
+      EarlySync sync = new EarlySync(restored, DurableFile::sync);
+      try (sync) {
+        ToolRun run = tool.restore(order, temporary.product(), bump);
+        if (!run.succeeded()) {
+          throw ToolFailure.of(run, order.database(), into, full(into));
+        }
+      }
+      if (Lineage.isLaterLine(dataVersion, binary.version().text())) {
+        // etcd 3.5 starts on a backup of 3.6, and makes a cluster of its own version of it.
+        cleared(order, restored, "cluster");
+      }
+      // An alarm names members of the former cluster, and would make the new one refuse writes.
+      if (cleared(order, restored, "alarm")) {
+        makeRoom(order, tool, temporary.product());
+      }
+      adapt(order, new NodeFiles(temporary.product()));
+      temporary.deliver();
+    }
+    LOGGER
+        .atInfo()
+        .addKeyValue("database", order.database())
+        .addKeyValue("directory", into)
+        .addKeyValue("founders", order.founders().size())
+        .log("created the data of a new cluster from a database");
+  }
+
+  /**
+   * Without etcd's hash, the tool accepts every file that begins like a database. A truncated one
+   * would only fail in the etcd that is started on it.
+   */
+  private static void requireReadable(Order order) throws E2dException {
+    Path database = order.database();
+    try {
+      if (!Files.isRegularFile(database) || !Files.isReadable(database)) {
+        throw new E2dException(
+            ErrorCode.STORAGE_UNUSABLE,
+            OPERATION,
+            database.toString(),
+            database + " is not a readable file");
+      }
+      if (!order.hashed()) {
+        BoltFile.open(database).close();
+      }
+    } catch (CorruptDataException e) {
+      throw damaged(database, e);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          OPERATION,
+          database.toString(),
+          database + " cannot be read: " + FileErrors.reason(e),
+          e);
+    }
+  }
+
+  private static boolean cleared(Order order, Path restored, String bucket)
+      throws IOException, E2dException {
+    try {
+      return BucketEraser.empty(restored, bucket);
+    } catch (CorruptDataException e) {
+      throw damaged(order.database(), e);
+    }
+  }
+
+  private static void adapt(Order order, NodeFiles restored) throws IOException, E2dException {
+    try {
+      if (order.revision() > 0) {
+        RevisionRaiser.raise(restored.database(), order.revision(), order.bumpRevision());
+      }
+      if (order.login().isPresent()) {
+        UserRecords.admit(restored.database(), order.login().get());
+      }
+      if (order.index() > 0) {
+        IndexRaiser member = new IndexRaiser(restored.member());
+        member.raise(order.index(), member.term(), List.of());
+      }
+    } catch (CorruptDataException e) {
+      throw damaged(order.database(), e);
+    }
+  }
+
+  /**
+   * Defragments the database: etcd compares the size of the file with its quota, and would raise
+   * the alarm again at the first write.
+   */
+  private void makeRoom(Order order, RestoreTool tool, Path data)
+      throws E2dException, InterruptedException {
+    boolean room = space.at(data) > order.database().toFile().length() + FULL;
+    boolean done = room && tool.defragment(data).succeeded();
+    LOGGER
+        .atInfo()
+        .addKeyValue("database", order.database())
+        .addKeyValue("defragmented", done)
+        .log("the backup contains an alarm, which is not restored");
+  }
+
+  private static E2dException damaged(Path database, CorruptDataException e) {
+    return new E2dException(
+        ErrorCode.SNAPSHOT_DAMAGED, OPERATION, database.toString(), e.getMessage(), e);
+  }
+
+  /** A restore that filled the disk would stop the etcd that still uses it. */
+  private void requireRoom(Order order, Path into) throws E2dException, IOException {
+    long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
+    long free = space.at(into.getParent());
+    if (free < needed) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          OPERATION,
+          into.toString(),
+          "no room for the restored data in "
+              + into.getParent()
+              + ": "
+              + free
+              + " bytes free, "
+              + needed
+              + " needed");
+    }
+  }
+
+  private static Optional<String> full(Path into) {
+    long free = FreeSpace.ofSystem(into.getParent());
+    return free < FULL ? Optional.of("no space left, " + free + " bytes free") : Optional.empty();
+  }
+
+  private static E2dException refusal(Path into, String why) {
+    return new E2dException(
+        ErrorCode.PRECONDITION_FAILED, OPERATION, into.toString(), into + " " + why);
+  }
+}

@@ -1,0 +1,77 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthUserAddRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.PasswordFile;
+import sh.crit.e2d.etcd.client.internal.ChannelPool;
+import sh.crit.e2d.etcd.client.internal.Deadline;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.etcd.restore.internal.writer.UserRecords;
+import sh.crit.e2d.spi.etcd.Bytes;
+
+/** The user as which this node logs in to etcd with a password. */
+final class NodeLogin {
+  static final NodeLogin NONE = new NodeLogin("", () -> "");
+
+  private static final String OPERATION = "etcd.login";
+
+  private final String name;
+  private final Secret password;
+
+  private interface Secret {
+    String read() throws IOException;
+  }
+
+  private NodeLogin(String name, Secret password) {
+    this.name = name;
+    this.password = password;
+  }
+
+  static NodeLogin of(EtcdConfig config) {
+    String file = Objects.toString(config.rootPasswordFile(), "").strip();
+    return file.isEmpty()
+        ? new NodeLogin(Objects.toString(config.user(), "").strip(), config::password)
+        : new NodeLogin("root", () -> PasswordFile.read(Path.of(file)));
+  }
+
+  /** Empty if there is none. */
+  String name() {
+    return name;
+  }
+
+  /** Has a scratch etcd make the user's record, so that the password is hashed in etcd's way. */
+  Optional<Bytes> hash(ScratchRunner scratches, Path workDir) throws E2dException {
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    try (ScratchHandle scratch = scratches.runEmpty(workDir)) {
+      AuthUserAddRequest add =
+          AuthUserAddRequest.newBuilder().setName(name).setPassword(password.read()).build();
+      try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
+        channels.call(
+            OPERATION,
+            scratch.endpoint(),
+            Deadline.after(Duration.ofMinutes(1)),
+            ErrorCode.FAILED,
+            member -> AuthGrpc.newBlockingStub(member.channel()).userAdd(add));
+      }
+      return UserRecords.get(scratch.finish(), name).map(Bytes::of);
+    } catch (IOException | CorruptDataException e) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          OPERATION,
+          name,
+          "the password of " + name + " cannot be hashed: " + e.getMessage(),
+          e);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+
+/**
+ * The program that turns a database into member data: etcdutl, or etcdctl for etcd versions without
+ * it. It must have etcd's own version, because a newer one writes what an older etcd cannot read.
+ * So it is only searched for beside the etcd that will run on the data.
+ *
+ * @param path absolute
+ */
+record RestoreTool(Path path) {
+  private static final String BUMP = "--bump-revision";
+
+  /** The argument that identifies a running tool. */
+  static String dataDirArgument(Path dataDir) {
+    return "--data-dir=" + dataDir;
+  }
+
+  /**
+   * Finds the tool.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  static RestoreTool beside(EtcdBinary etcd) throws E2dException {
+    boolean old = !etcd.version().atLeast(3, 6);
+    Optional<Path> tool = etcd.tool();
+    if (tool.isPresent()) {
+      return new RestoreTool(tool.get());
+    }
+    throw new E2dException(
+        ErrorCode.ETCD_MISSING,
+        "etcd.restore",
+        etcd.path().toString(),
+        "no etcdutl"
+            + (old ? " or etcdctl" : "")
+            + " beside "
+            + etcd.path()
+            + ", which a restore needs; install the one of etcd "
+            + etcd.version().text()
+            + " there");
+  }
+
+  /**
+   * Whether this tool can raise the revision. Its help is checked, not its version, because the
+   * flag was added to patch versions of several branches.
+   */
+  boolean bumps(Path directory) throws E2dException, InterruptedException {
+    return run(List.of(path.toString(), "snapshot", "restore", "--help"), directory)
+        .output()
+        .contains(BUMP);
+  }
+
+  /**
+   * Runs a restore.
+   *
+   * @param dataDir created by the tool
+   * @param bump whether the order's revision bump is passed on
+   */
+  ToolRun restore(Order order, Path dataDir, boolean bump)
+      throws E2dException, InterruptedException {
+    List<String> line = new ArrayList<>();
+    line.add(path.toString());
+    line.addAll(List.of("snapshot", "restore", order.database().toAbsolutePath().toString()));
+    line.add(dataDirArgument(dataDir));
+    line.add("--name=" + order.name());
+    line.add(
+        "--initial-cluster="
+            + order.founders().stream()
+                .map(founder -> founder.name() + "=" + founder.peerUrl())
+                .collect(Collectors.joining(",")));
+    line.add("--initial-cluster-token=" + order.token());
+    line.add("--initial-advertise-peer-urls=" + ownPeerUrl(order));
+    if (!order.hashed()) {
+      line.add("--skip-hash-check=true");
+    }
+    if (bump) {
+      line.add(BUMP + "=" + order.bumpRevision());
+      line.add("--mark-compacted=true");
+    }
+    return run(line, dataDir.getParent());
+  }
+
+  /** Defragments the database, which temporarily needs as much space again. */
+  ToolRun defragment(Path dataDir) throws E2dException, InterruptedException {
+    return run(List.of(path.toString(), "defrag", dataDirArgument(dataDir)), dataDir.getParent());
+  }
+
+  /** A founder may be listed with one URL for each address family. */
+  private static String ownPeerUrl(Order order) throws E2dException {
+    String urls =
+        order.founders().stream()
+            .filter(founder -> founder.name().equals(order.name()))
+            .map(founder -> founder.peerUrl())
+            .collect(Collectors.joining(","));
+    if (urls.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.BAD_USAGE,
+          "etcd.restore",
+          order.name(),
+          "the node '" + order.name() + "' is not a founder of the restored cluster");
+    }
+    return urls;
+  }
+
+  private ToolRun run(List<String> line, Path directory) throws E2dException, InterruptedException {
+    try {
+      return ToolRun.of(line, directory);
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.ETCD_MISSING,
+          "etcd.restore",
+          path.toString(),
+          path + " does not run: " + FileErrors.reason(e),
+          e);
+    }
+  }
+}

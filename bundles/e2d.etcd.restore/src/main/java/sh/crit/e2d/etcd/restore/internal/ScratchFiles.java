@@ -1,0 +1,106 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.etcd.internal.program.ProcessTable;
+
+/**
+ * The files of one scratch etcd. The directory has a marker file; a directory without it is never
+ * deleted.
+ *
+ * @param workDir absolute
+ */
+record ScratchFiles(Path workDir) {
+  private static final String MARK = "e2d-scratch";
+
+  ScratchFiles {
+    workDir = workDir.toAbsolutePath().normalize();
+  }
+
+  Path data() {
+    return workDir.resolve("data");
+  }
+
+  /** Returns the path of the database in etcd's data. */
+  Path database() {
+    return data().resolve("member/snap/db");
+  }
+
+  Path log() {
+    return workDir.resolve("etcd.log");
+  }
+
+  /** Returns the {@link ProcessRecord} of the etcd. */
+  Path pid() {
+    return workDir.resolve("etcd.pid");
+  }
+
+  private Path mark() {
+    return workDir.resolve(MARK);
+  }
+
+  /**
+   * Creates and marks the directory, or uses an empty one.
+   *
+   * @throws FileAlreadyExistsException if it is not empty
+   */
+  void create() throws IOException {
+    Files.createDirectories(workDir.getParent(), Permissions.OWNER_DIRECTORY);
+    if (!FileTree.exists(workDir)) {
+      Files.createDirectory(workDir, Permissions.OWNER_DIRECTORY);
+    }
+    if (!names().isEmpty()) {
+      throw new FileAlreadyExistsException(workDir.toString(), null, "is not empty");
+    }
+    Files.createFile(mark(), Permissions.OWNER_FILE);
+  }
+
+  /** Whether this is the directory of a scratch etcd. */
+  boolean isOurs() throws IOException {
+    return Files.isDirectory(workDir, LinkOption.NOFOLLOW_LINKS) && FileTree.exists(mark());
+  }
+
+  /**
+   * Ends the processes that run here and deletes the directory; one without the marker is not
+   * touched.
+   *
+   * @throws IOException if something of it remains
+   */
+  void remove() throws IOException {
+    if (!isOurs()) {
+      return;
+    }
+    ProcessRecord.read(pid())
+        .flatMap(ProcessRecord::find)
+        .filter(handle -> ProcessTable.sees(handle, workDir))
+        .ifPresent(ProcessHandle::destroyForcibly);
+    // This also finds a process whose appliance died before it had written the record.
+    LeftoverProcesses.end(RestoreTool.dataDirArgument(data()), data());
+    RestoreDirectory.tidy(data());
+    // The marker is deleted last, so that an interrupted removal can be finished later.
+    for (Path name : names()) {
+      if (!name.equals(mark())) {
+        FileTree.deleteGradually(name);
+      }
+    }
+    FileTree.delete(workDir);
+  }
+
+  private List<Path> names() throws IOException {
+    if (!Files.isDirectory(workDir, LinkOption.NOFOLLOW_LINKS)) {
+      throw new NotDirectoryException(workDir.toString());
+    }
+    try (Stream<Path> names = Files.list(workDir)) {
+      return names.toList();
+    }
+  }
+}

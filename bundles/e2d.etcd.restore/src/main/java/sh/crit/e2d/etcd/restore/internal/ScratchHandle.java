@@ -1,0 +1,78 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Scratch;
+
+/** A scratch etcd with its process and files. Safe for use by several threads. */
+final class ScratchHandle implements Scratch {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ScratchHandle.class);
+
+  private final ScratchFiles files;
+  private final Runnable gone;
+  private Optional<ScratchProcess> process = Optional.empty();
+  private boolean closed;
+
+  /**
+   * Creates it without a process.
+   *
+   * @param gone called once when nothing is left
+   */
+  ScratchHandle(ScratchFiles files, Runnable gone) {
+    this.files = files;
+    this.gone = gone;
+  }
+
+  ScratchFiles files() {
+    return files;
+  }
+
+  /** Takes ownership of the process, which replaces one that has ended. */
+  synchronized void attach(ScratchProcess started) throws IOException {
+    if (closed) {
+      started.end();
+      throw new IOException("the appliance is stopping or has a new configuration");
+    }
+    process.ifPresent(ScratchProcess::end);
+    process = Optional.of(started);
+  }
+
+  @Override
+  public synchronized String endpoint() {
+    return process.map(ScratchProcess::endpoint).orElseThrow();
+  }
+
+  /**
+   * Stops the etcd so that its database is complete, and keeps the files until this is closed.
+   *
+   * @return the database, without a hash
+   */
+  synchronized Path finish() {
+    process.orElseThrow().finish();
+    return files.database();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    process.ifPresent(ScratchProcess::end);
+    try {
+      files.remove();
+      gone.run();
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("directory", files.workDir())
+          .addKeyValue("error", e.toString())
+          .log(
+              "files of a scratch etcd could not be deleted; the next scratch etcd or start deletes"
+                  + " them");
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocketFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.client.http.EtcdPage;
+import sh.crit.e2d.common.process.ChildEnvironment;
+import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+
+/**
+ * An etcd of one member on loopback that accepts only this process, no other user of the machine.
+ * It ends with a Ctrl-C to the appliance, and by {@link #end}.
+ */
+final class ScratchProcess {
+  static final String NAME = "scratch";
+  private static final Duration ANSWER = Duration.ofSeconds(5);
+  private static final long POLL_MILLIS = 50;
+
+  /** The pause between health checks grows, so that answering them does not look like work. */
+  private static final long POLL_GROWTH = 20;
+
+  private static final int MAX_CHANGES = 100_000_000;
+  private static final int LARGEST_REQUEST = 1 << 30;
+  private static final byte[] LOOPBACK = {127, 0, 0, 1};
+
+  private final Process process;
+  private final Watchdog watchdog;
+  private final String endpoint;
+
+  private final SSLSocketFactory tls;
+
+  private ScratchProcess(Process process, String endpoint, SSLSocketFactory tls) {
+    this.process = process;
+    this.watchdog = Watchdog.of(process, Watchdog.PATIENCE);
+    this.endpoint = endpoint;
+    this.tls = tls;
+  }
+
+  /**
+   * Starts it on existing data.
+   *
+   * @param etcd the binary, and flags for it
+   * @param peerUrl as in the data
+   * @param pem the certificate that it presents, and the only one that it trusts
+   * @param quota maximum size of its database in bytes
+   */
+  static ScratchProcess start(
+      List<String> etcd, ScratchFiles files, String peerUrl, PemFiles pem, long quota)
+      throws E2dException, IOException {
+    SSLSocketFactory tls = tls(pem);
+    String endpoint = "https://127.0.0.1:" + freePort();
+    List<String> line = new ArrayList<>(etcd);
+    line.add(RestoreTool.dataDirArgument(files.data()));
+    line.add("--name=" + NAME);
+    line.add("--listen-client-urls=" + endpoint);
+    line.add("--advertise-client-urls=" + endpoint);
+    // It has no peers, so it need not listen at the address in the data.
+    line.add("--listen-peer-urls=https://127.0.0.1:" + freePort());
+    line.add("--initial-advertise-peer-urls=" + peerUrl);
+    line.add("--initial-cluster=" + NAME + "=" + peerUrl);
+    line.add("--quota-backend-bytes=" + quota);
+    // A range that a cluster deleted in one operation is replayed as a list of all its keys.
+    line.add("--max-txn-ops=" + MAX_CHANGES);
+    line.add("--max-request-bytes=" + LARGEST_REQUEST);
+    for (String port : List.of("", "peer-")) {
+      line.add("--" + port + "cert-file=" + pem.cert());
+      line.add("--" + port + "key-file=" + pem.key());
+      line.add("--" + port + "trusted-ca-file=" + pem.caCert());
+      line.add("--" + port + "client-cert-auth=true");
+    }
+
+    line.add("--logger=zap");
+    line.add("--log-outputs=stderr");
+    ProcessBuilder builder =
+        new ProcessBuilder(line)
+            .directory(files.workDir().toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(files.log().toFile());
+    ChildEnvironment.isolate(builder);
+    ScratchProcess started = new ScratchProcess(builder.start(), endpoint, tls);
+    OwnEtcds.add(endpoint, pem);
+    started.record(files.pid());
+    return started;
+  }
+
+  private static SSLSocketFactory tls(PemFiles pem) throws E2dException, IOException {
+    try {
+      return pem.context().getSocketFactory();
+    } catch (GeneralSecurityException e) {
+      throw new IOException("TLS cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns a port that is free now; another process may take it before etcd does. */
+  static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByAddress(LOOPBACK))) {
+      return socket.getLocalPort();
+    }
+  }
+
+  private void record(Path file) throws IOException {
+    try {
+      Optional<ProcessRecord> record = ProcessRecord.of(process.pid());
+      if (record.isPresent()) {
+        record.get().write(file);
+      }
+    } catch (IOException e) {
+      end();
+      throw e;
+    }
+  }
+
+  String endpoint() {
+    return endpoint;
+  }
+
+  long pid() {
+    return process.pid();
+  }
+
+  /** Waits until it serves clients; false if it has ended instead. */
+  boolean awaitServing() throws InterruptedException {
+    long begin = System.nanoTime();
+    long pause = POLL_MILLIS;
+    while (!process.waitFor(pause, TimeUnit.MILLISECONDS)) {
+      if (healthy()) {
+        return true;
+      }
+      long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+      pause = Math.max(POLL_MILLIS, waited / POLL_GROWTH);
+    }
+    return false;
+  }
+
+  /** Waits a moment, and returns whether it has ended. */
+  boolean endsSoon() throws InterruptedException {
+    return process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Why it was ended for doing no work; empty if it was not. */
+  Optional<String> stalled() {
+    return watchdog.verdict();
+  }
+
+  /** Checks /health, which has the status 200 only after a linearizable read. */
+  private boolean healthy() {
+    try (EtcdPage health = new EtcdPage(endpoint + "/health", ANSWER)) {
+      health.useTls(tls);
+      return health.isOk();
+    } catch (IOException e) {
+      // Not listening yet, or no leader yet: the loop asks again.
+      return false;
+    }
+  }
+
+  /** Returns the exit code after its end. */
+  int exitCode() {
+    return process.exitValue();
+  }
+
+  /** Sends SIGTERM, after which etcd writes everything to its database, and waits for its end. */
+  void finish() {
+    process.destroy();
+    process.onExit().join();
+  }
+
+  /** Kills it, because its data is not needed. Returns after its end. */
+  void end() {
+    process.destroyForcibly();
+    process.onExit().join();
+    OwnEtcds.remove(endpoint);
+  }
+}

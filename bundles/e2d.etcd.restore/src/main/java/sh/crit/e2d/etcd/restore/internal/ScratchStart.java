@@ -1,0 +1,194 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.internal.program.BinaryLocator;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
+import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
+import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
+
+/** Creates a scratch etcd that serves a database. */
+final class ScratchStart {
+  private static final String NO_SYNC = "--unsafe-no-fsync";
+  private static final int ATTEMPTS = 3;
+
+  /** etcd's default of 2 GiB would refuse the data of a cluster with a higher quota. */
+  private static final long SMALLEST_QUOTA = 8L << 30;
+
+  /**
+   * etcd derives its shortest lease and the timeout of requests from these. That lease is a minute,
+   * and must be no longer: every restore ends such leases, so founders agree whatever their pace.
+   */
+  private static final List<String> PATIENT =
+      List.of("--heartbeat-interval=4000", "--election-timeout=40000");
+
+  /** A voter that never answers, because nobody can listen at its port. */
+  private static final Ballot.Founder ABSENT = new Ballot.Founder("absent", "https://127.0.0.1:0");
+
+  private final BinaryLocator etcd;
+  private final MemberRestorer restorer;
+
+  ScratchStart(BinaryLocator etcd, MemberRestorer restorer) {
+    this.etcd = etcd;
+    this.restorer = restorer;
+  }
+
+  /**
+   * Restores the database and serves it. After a failure, closing the handle removes everything.
+   *
+   * @throws E2dException as {@link MemberRestorer#restore}; SNAPSHOT_DAMAGED also when etcd refuses
+   *     what the tool has accepted; FAILED when it stops working before it serves
+   */
+  void serve(Path database, boolean hashed, Pace pace, ScratchHandle scratch)
+      throws E2dException, IOException, InterruptedException {
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    if (binary.version().atLeast(3, 6)) {
+      binary.mustRun("the backup", StorageVersion.of(database));
+    }
+    ScratchFiles files = scratch.files();
+    String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
+    restorer.restore(
+        new Order(
+            database,
+            hashed,
+            files.data(),
+            ScratchProcess.NAME,
+            List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl)),
+            token(),
+            0));
+    PemFiles pem = OwnEtcds.files(files.workDir());
+    List<String> command = command(binary, pace, files.workDir());
+    long size = Files.size(database);
+    for (int attempt = 1; !serves(command, peerUrl, pem, size, scratch); attempt++) {
+      if (attempt == ATTEMPTS) {
+        throw failure(
+            ErrorCode.ADDRESS_IN_USE, database, "its ports were taken " + ATTEMPTS + " times");
+      }
+    }
+  }
+
+  /** Serves an etcd without data. */
+  void serveEmpty(ScratchHandle scratch) throws E2dException, IOException, InterruptedException {
+    Path workDir = scratch.files().workDir();
+    List<String> command =
+        List.of(
+            etcd.locate().path().toString(), "--heartbeat-interval=10", "--election-timeout=100");
+    for (int attempt = 1;
+        !serves(command, ABSENT.peerUrl(), OwnEtcds.files(workDir), 0, scratch);
+        attempt++) {
+      if (attempt == ATTEMPTS) {
+        throw failure(
+            ErrorCode.ADDRESS_IN_USE, workDir, "its ports were taken " + ATTEMPTS + " times");
+      }
+    }
+  }
+
+  /**
+   * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it ends
+   * no lease and makes no revision of its own.
+   */
+  void apply(Path database, Backlog backlog, ScratchHandle scratch)
+      throws E2dException, IOException, InterruptedException {
+    ScratchFiles files = scratch.files();
+    String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
+    List<Ballot.Founder> voters = List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl), ABSENT);
+    restorer.restore(
+        new Order(database, false, files.data(), ScratchProcess.NAME, voters, token(), 0));
+    long last;
+    try {
+      last = backlog.appendTo(files.data().resolve("member"));
+    } catch (CorruptDataException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    ScratchProcess process =
+        ScratchProcess.start(
+            command(binary, Pace.USUAL, files.workDir()),
+            files,
+            peerUrl,
+            OwnEtcds.files(files.workDir()),
+            Math.max(SMALLEST_QUOTA, 2 * Files.size(database)));
+    scratch.attach(process);
+    while (Backlog.appliedIndex(files.database()) < last) {
+      if (process.endsSoon()) {
+        EtcdExit exit = ExitDiagnosis.explain(files.log(), process.exitCode());
+        throw failure(
+            code(exit),
+            files.workDir(),
+            process.stalled().orElse("it has ended: " + exit.detail()));
+      }
+    }
+    process.end();
+  }
+
+  /**
+   * With a random token, this etcd and a real member would refuse each other if they ever
+   * connected.
+   */
+  private static String token() {
+    return "e2d-scratch-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+  }
+
+  private static List<String> command(EtcdBinary binary, Pace pace, Path directory)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(binary.path().toString()));
+    if (ToolRun.of(List.of(command.get(0), "--help"), directory).output().contains(NO_SYNC)) {
+      command.add(NO_SYNC + "=true");
+    }
+    if (pace == Pace.PATIENT) {
+      command.addAll(PATIENT);
+    }
+    return command;
+  }
+
+  /**
+   * Returns whether it serves; false when other processes have taken its ports, so that a retry may
+   * help.
+   */
+  private static boolean serves(
+      List<String> command, String peerUrl, PemFiles pem, long size, ScratchHandle scratch)
+      throws E2dException, IOException, InterruptedException {
+    ScratchFiles files = scratch.files();
+    ScratchProcess process =
+        ScratchProcess.start(command, files, peerUrl, pem, Math.max(SMALLEST_QUOTA, 2 * size));
+    scratch.attach(process);
+    if (process.awaitServing()) {
+      return true;
+    }
+    if (process.stalled().isPresent()) {
+      throw failure(ErrorCode.FAILED, files.workDir(), process.stalled().get());
+    }
+    EtcdExit exit = ExitDiagnosis.explain(files.log(), process.exitCode());
+    if (exit.reason() != EtcdExit.Reason.PORT_TAKEN) {
+      throw failure(code(exit), files.workDir(), "it has ended: " + exit.detail());
+    }
+    return false;
+  }
+
+  private static ErrorCode code(EtcdExit exit) {
+    return switch (exit.reason()) {
+      case CORRUPT -> ErrorCode.SNAPSHOT_DAMAGED;
+      case DISK_FULL, PERMISSION -> ErrorCode.STORAGE_UNUSABLE;
+      default -> ErrorCode.FAILED;
+    };
+  }
+
+  private static E2dException failure(ErrorCode code, Path subject, String what) {
+    return new E2dException(
+        code, "etcd.scratch", subject.toString(), "the scratch etcd in " + subject + ": " + what);
+  }
+}

@@ -1,0 +1,76 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.common.process.ProcessWork;
+
+/**
+ * Ends a process that has stopped working. How long its work takes depends on the size of the
+ * database and on the disk, so no fixed time would do.
+ */
+final class Watchdog {
+  /** How long a process may do nothing. It is ended before twice that time is over. */
+  static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(Watchdog.class);
+
+  /** An etcd without work needs less than a thirtieth of a processor, for its timers. */
+  private static final int IDLE_SHARE = 30;
+
+  /** It also writes less than this in a second, for its log and to answer health checks. */
+  private static final long IDLE_BYTES = 2048;
+
+  private final Process process;
+  private final Duration patience;
+  private final ProcessWork work;
+  private volatile boolean ended;
+
+  private Watchdog(Process process, Duration patience) {
+    this.process = process;
+    this.patience = patience;
+    this.work = new ProcessWork(process.toHandle(), ProcessInfo::bytesWrittenOrReadFromDisk);
+  }
+
+  /** Watches a process that has just been started, until it ends. */
+  static Watchdog of(Process process, Duration patience) {
+    Watchdog watchdog = new Watchdog(process, patience);
+    watchdog.watch();
+    return watchdog;
+  }
+
+  /** Why it has ended the process; empty if it has not. */
+  Optional<String> verdict() {
+    return ended
+        ? Optional.of("it did no work for " + patience.toSeconds() + " s, and was ended")
+        : Optional.empty();
+  }
+
+  private void watch() {
+    CompletableFuture<Void> unused =
+        process
+            .onExit()
+            .completeOnTimeout(process, patience.toNanos(), TimeUnit.NANOSECONDS)
+            .thenRun(this::endIfIdle);
+  }
+
+  private void endIfIdle() {
+    if (!process.isAlive()) {
+      return;
+    }
+    ProcessWork.Amount done = work.sinceLastCall();
+    boolean computes = done.processor().compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
+    boolean transfers = done.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
+    if (computes || transfers || ProcessInfo.of(process.toHandle()).waitsForDisk()) {
+      watch();
+      return;
+    }
+    ended = true;
+    LOGGER.warn("process {} of a restore: {}", process.pid(), verdict().orElseThrow());
+    process.destroyForcibly();
+  }
+}

@@ -1,0 +1,39 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.internal.program.BinaryLocator;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
+
+/**
+ * Opens a writer only if this node's etcd can use the result. A cluster moves its data aside once a
+ * database is written, so it would learn too late that no member starts on it.
+ */
+record WriterChoice(BinaryLocator etcd, FreeSpace space) {
+  /**
+   * Returns empty if the database is left to a scratch etcd, which serves it or says why not.
+   *
+   * @param directory for temporary files
+   * @throws E2dException ETCD_MISSING, also without etcd's tool
+   */
+  Optional<DirectWriter> open(
+      Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)
+      throws E2dException {
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    // Throws if etcd's tool is missing.
+    RestoreTool.beside(binary);
+    Optional<DirectWriter> writer =
+        DirectWriter.open(database, directory, quota, space, gentle, progress);
+    if (writer.isPresent()
+        && StorageVersion.refuses(binary.version(), 3, writer.get().storageMinor())) {
+      writer.get().close();
+      return Optional.empty();
+    }
+    return writer;
+  }
+}

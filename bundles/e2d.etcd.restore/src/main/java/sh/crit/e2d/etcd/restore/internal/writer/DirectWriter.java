@@ -1,0 +1,354 @@
+package sh.crit.e2d.etcd.restore.internal.writer;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.etcd.data.internal.bbolt.BoltWriter;
+import sh.crit.e2d.etcd.data.internal.bbolt.BucketWriter;
+import sh.crit.e2d.etcd.data.internal.bbolt.EntrySink;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.etcd.DatabaseWriter;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.spi.etcd.KnownLeases;
+
+/** The writer for databases of etcd 3.4 to 3.7. */
+public final class DirectWriter implements DatabaseWriter {
+  private static final Logger LOGGER = LoggerFactory.getLogger(DirectWriter.class);
+  private static final String OPERATION = "etcd.write";
+
+  private final Path path;
+  private final BoltFile source;
+  private final WorkFiles files;
+  private final BaseDatabase base;
+  private final LeaseIndex leases;
+  private final KeyIndex keys;
+  private final NewRecords added;
+
+  /** The size up to which a database keeps old revisions. */
+  private final long room;
+
+  private long revision;
+  private boolean usable = true;
+  private boolean compacted;
+  private boolean keepsEverything;
+
+  private DirectWriter(Path path, BoltFile source, WorkFiles files, long quota) throws IOException {
+    this.path = path;
+    this.source = source;
+    this.files = files;
+    room = quota / 10 * 9;
+    base = new BaseDatabase(path, source);
+    leases = new LeaseIndex(files);
+    keys = new KeyIndex(files);
+    added = new NewRecords(files);
+  }
+
+  /**
+   * See {@link sh.crit.e2d.spi.etcd.EtcdRestore#writer}. A damaged database cannot be told from one
+   * of a later format, so it is left to etcd too.
+   *
+   * @param directory for temporary files
+   */
+  public static Optional<DirectWriter> open(
+      Path database,
+      Path directory,
+      long quota,
+      FreeSpace space,
+      boolean gentle,
+      DoubleConsumer progress)
+      throws E2dException {
+    WorkFiles files = new WorkFiles(directory, space, gentle);
+    try {
+      BoltFile source = BoltFile.open(database);
+      try {
+        DirectWriter writer = new DirectWriter(database, source, files, quota);
+        writer.revision = writer.base.load(writer.keys, writer.leases, progress);
+        progress.accept(1);
+        return Optional.of(writer);
+      } catch (IOException | CorruptDataException | RuntimeException | Error e) {
+        files.close();
+        source.close();
+        throw e;
+      }
+    } catch (CorruptDataException e) {
+      LOGGER
+          .atInfo()
+          .addKeyValue("reason", e.getMessage())
+          .log("changes cannot be written directly into this database");
+      return Optional.empty();
+    } catch (IOException | InternalError e) {
+      throw failure(database, e);
+    }
+  }
+
+  /** Returns the minor number of the database's storage version; 0 if it has none. */
+  public int storageMinor() {
+    return base.storageMinor();
+  }
+
+  @Override
+  public Duration waited() {
+    return files.waited();
+  }
+
+  @Override
+  public long revision() {
+    return revision;
+  }
+
+  @Override
+  public void keepEverything() {
+    keepsEverything = true;
+  }
+
+  @Override
+  public void grant(long lease, long ttlSeconds) throws E2dException {
+    run(path, () -> leases.grant(lease, ttlSeconds));
+  }
+
+  @Override
+  public void regrant(long lease, long ttlSeconds) throws E2dException {
+    run(path, () -> leases.regrant(lease, ttlSeconds));
+  }
+
+  @Override
+  public long apply(Revision next) throws E2dException {
+    run(path, () -> add(next));
+    return revision;
+  }
+
+  private void add(Revision next) throws IOException, E2dException {
+    if (next.number() != revision + 1 || next.changes().isEmpty()) {
+      throw doesNotFollow(next);
+    }
+    long number = 0;
+    for (Change change : next.changes()) {
+      boolean leaseUnknown = change instanceof Put put && !leases.allows(put.lease());
+      if (leaseUnknown || !keys.apply(next.number(), change)) {
+        throw doesNotFollow(next);
+      }
+      added.add(next.number(), number++, change);
+    }
+    revision = next.number();
+  }
+
+  private E2dException doesNotFollow(Revision next) {
+    return refusal(
+        path, "revision " + next.number() + " does not follow the state at revision " + revision);
+  }
+
+  /**
+   * Revokes the leases that have run out, in ascending order of their IDs. As in etcd, each one
+   * that has keys takes a revision, which deletes them in order. Then the keys that have an heir
+   * move to it, each in a revision. See {@link KnownLeases#restoredTtl}.
+   *
+   * @return how many there were
+   */
+  public long expire(Duration age, KnownLeases known) throws E2dException {
+    long[] revoked = {0};
+    run(
+        path,
+        () -> {
+          leases.age(keys, age.toSeconds(), known);
+          emptyEndedLeases();
+          revoked[0] = leases.removeEnded();
+          if (known.strict()) {
+            leases.grantMissing(known);
+          }
+        });
+    return revoked[0];
+  }
+
+  private void emptyEndedLeases() throws IOException, CorruptDataException {
+    ExpiredKeys expired = new ExpiredKeys(files);
+    ExpiredKeys moving = new ExpiredKeys(files);
+    EntrySink collector =
+        (bytes, at, key, value) -> {
+          KeyRecords.Head head = KeyRecords.parse(bytes, at, key, value).orElseThrow();
+          if (leases.heir(head.lease()) != 0) {
+            moving.add(
+                head.lease(), head.key(), Arrays.copyOfRange(bytes, at + key, at + key + value));
+          } else if (leases.hasEnded(head.lease())) {
+            expired.add(head.lease(), head.key(), new byte[0]);
+          }
+        };
+    pass(keys.latest(), collector, new ShareDone(share -> {}));
+    expired.drainTo(
+        (number, key, record) -> {
+          revision += number == 0 ? 1 : 0;
+          Delete change = new Delete(Bytes.of(key));
+          keys.apply(revision, change);
+          added.add(revision, number, change);
+        });
+    moving.drainTo(
+        (number, key, record) -> {
+          Put change = KeyRecords.moved(record, leases::heir);
+          keys.apply(++revision, change);
+          added.add(revision, 0, change);
+        });
+  }
+
+  @Override
+  public boolean finish(Path to, OldRevisions old, DoubleConsumer progress) throws E2dException {
+    run(to, () -> deliver(to, old, progress));
+    usable = false;
+    return !compacted;
+  }
+
+  private void deliver(Path to, OldRevisions old, DoubleConsumer progress)
+      throws IOException, CorruptDataException, E2dException {
+    if (FileTree.exists(to)) {
+      throw refusal(to, to + " already exists; a database is written to a new file");
+    }
+    if (!keepsEverything) {
+      leases.thinOut(keys);
+    }
+    Path partial = to.resolveSibling("." + to.getFileName() + ".partial");
+    ShareDone done = new ShareDone(progress);
+    try {
+      compacted =
+          !keepsEverything
+              && (old == OldRevisions.DROP || base.recordBytes() + added.bytes() > room);
+      // Only writing shows how well the records fill their pages.
+      while (!write(partial, done)) {
+        compacted = true;
+      }
+      progress.accept(1);
+      Files.move(partial, to);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  /** Returns false if the database is too large with its old revisions. */
+  private boolean write(Path to, ShareDone done) throws IOException, CorruptDataException {
+    try (ScratchFile file = files.named(to)) {
+      BoltWriter out =
+          new BoltWriter(new BufferedOutputStream(file, WorkFiles.BUFFER), source.pageSize());
+      for (String name : base.names()) {
+        out.bucket(name, bucket -> fill(name, bucket, done));
+      }
+      byte[] metaPages = out.finish();
+      if (!keepsEverything && !compacted && file.size() > room) {
+        return false;
+      }
+      file.complete(metaPages);
+      return true;
+    }
+  }
+
+  /** An alarm names members of the former cluster, and would make a new one refuse writes. */
+  private void fill(String name, BucketWriter out, ShareDone done)
+      throws IOException, CorruptDataException {
+    if (name.equals(BaseDatabase.KEY)) {
+      pass(compacted ? keys.latest() : number -> true, out, done);
+    } else if (name.equals(BaseDatabase.LEASE)) {
+      leases.write(base.bucket(name), out);
+    } else if (name.equals(BaseDatabase.META) && compacted) {
+      base.writeCompactedMeta(revision, out);
+    } else if (!name.equals(BaseDatabase.ALARM)) {
+      base.bucket(name).passTo(out);
+    }
+  }
+
+  private void pass(LongPredicate wanted, EntrySink out, ShareDone done)
+      throws IOException, CorruptDataException {
+    EntrySink selection = new Selection(wanted, out, done);
+    base.bucket(BaseDatabase.KEY).passTo(selection);
+    added.passTo(selection);
+  }
+
+  /**
+   * Passes on the wanted records. Like etcd's compaction, it also keeps the deletions of the last
+   * revision: etcdutl takes the revision of a database from its last record.
+   */
+  private final class Selection implements EntrySink {
+    private final LongPredicate wanted;
+    private final EntrySink out;
+    private final ShareDone done;
+    private long number;
+
+    Selection(LongPredicate wanted, EntrySink out, ShareDone done) {
+      this.wanted = wanted;
+      this.out = out;
+      this.done = done;
+    }
+
+    @Override
+    public void take(byte[] bytes, int at, int keyLength, int valueLength)
+        throws IOException, CorruptDataException {
+      if (wanted.test(number)
+          || (KeyRecords.isDeletion(keyLength) && KeyRecords.revision(bytes, at) == revision)) {
+        out.take(bytes, at, keyLength, valueLength);
+      }
+      done.reach(++number, keys.records());
+    }
+  }
+
+  private interface Work {
+    void run() throws IOException, CorruptDataException, E2dException;
+  }
+
+  /** Work that fails may be half done, so nothing may follow it. */
+  private void run(Path subject, Work work) throws E2dException {
+    if (!usable) {
+      throw new IllegalStateException("the writer has failed, finished or been closed");
+    }
+    usable = false;
+    try {
+      ScratchFile.stopIfInterrupted();
+      work.run();
+      usable = true;
+    } catch (IOException | UncheckedIOException | CorruptDataException | InternalError e) {
+      throw failure(subject, e);
+    }
+  }
+
+  private static E2dException refusal(Path subject, String why) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, subject.toString(), why);
+  }
+
+  /** Java throws an InternalError when the disk fails under a mapped file. */
+  private static E2dException failure(Path subject, Throwable e) {
+    boolean interrupted = Thread.currentThread().isInterrupted();
+    String reason = e instanceof IOException io ? FileErrors.reason(io) : e.getMessage();
+    return new E2dException(
+        interrupted ? ErrorCode.CANCELLED : ErrorCode.STORAGE_UNUSABLE,
+        OPERATION,
+        subject.toString(),
+        "the database with the changes cannot be written in %s: %s"
+            .formatted(subject.toAbsolutePath().getParent(), interrupted ? "interrupted" : reason),
+        e);
+  }
+
+  @Override
+  public void close() {
+    usable = false;
+    files.close();
+    try {
+      source.close();
+    } catch (IOException e) {
+      LOGGER.debug("{} was only read, and cannot be closed", path, e);
+    }
+  }
+}

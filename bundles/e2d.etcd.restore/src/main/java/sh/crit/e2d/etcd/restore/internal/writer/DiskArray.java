@@ -1,0 +1,55 @@
+package sh.crit.e2d.etcd.restore.internal.writer;
+
+import java.io.IOException;
+import java.nio.LongBuffer;
+import sh.crit.e2d.common.files.ScratchFile;
+
+/** An array of numbers in a mapped file, so that the kernel decides how much of it is in memory. */
+final class DiskArray implements AutoCloseable {
+  /** One mapping holds a gibibyte. */
+  private static final int SHIFT = 27;
+
+  private static final int MASK = (1 << SHIFT) - 1;
+
+  private final ScratchFile file;
+  private final LongBuffer[] parts;
+
+  DiskArray(WorkFiles files, long length) throws IOException {
+    this(zeros(files, length));
+  }
+
+  /** Takes over a file of big-endian numbers. */
+  DiskArray(ScratchFile file) throws IOException {
+    this.file = file;
+    long length = file.size() / Long.BYTES;
+    parts = new LongBuffer[(int) ((length + MASK) >> SHIFT)];
+    for (int i = 0; i < parts.length; i++) {
+      long first = (long) i << SHIFT;
+      long bytes = Math.min(length - first, 1L << SHIFT) * Long.BYTES;
+      parts[i] = file.map(first * Long.BYTES, bytes).asLongBuffer();
+    }
+  }
+
+  /** Writes the zeros, so that a full disk is an error here and not a fault at a later access. */
+  private static ScratchFile zeros(WorkFiles files, long length) throws IOException {
+    ScratchFile file = files.unnamed();
+    byte[] zeros = new byte[WorkFiles.BUFFER];
+    for (long rest = length * Long.BYTES; rest > 0; rest -= zeros.length) {
+      file.write(zeros, 0, (int) Math.min(rest, zeros.length));
+    }
+    return file;
+  }
+
+  long get(long index) {
+    return parts[(int) (index >> SHIFT)].get((int) (index & MASK));
+  }
+
+  void set(long index, long value) {
+    parts[(int) (index >> SHIFT)].put((int) (index & MASK), value);
+  }
+
+  @Override
+  public void close() {
+    file.close();
+  }
+}

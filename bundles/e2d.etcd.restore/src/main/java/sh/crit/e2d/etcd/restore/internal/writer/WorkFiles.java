@@ -1,0 +1,46 @@
+package sh.crit.e2d.etcd.restore.internal.writer;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.ScratchFile;
+
+/** The temporary files of one writer, which end together. */
+final class WorkFiles implements AutoCloseable {
+  /** The most that is read or written at once. It fits the processor's cache. */
+  static final int BUFFER = 128 << 10;
+
+  private final ScratchFile.Disk disk;
+  private final List<ScratchFile> files = new ArrayList<>();
+
+  WorkFiles(Path directory, FreeSpace space, boolean gentle) {
+    // Only a restore test is gentle.
+    disk = new ScratchFile.Disk(new DiskReserve(directory, space, 0, !gentle), gentle);
+  }
+
+  Duration waited() {
+    return Duration.ofNanos(files.stream().mapToLong(ScratchFile::waitedNanos).sum());
+  }
+
+  ScratchFile unnamed() throws IOException {
+    return added(disk.unnamed());
+  }
+
+  ScratchFile named(Path name) throws IOException {
+    return added(disk.named(name));
+  }
+
+  private ScratchFile added(ScratchFile file) {
+    files.add(file);
+    return file;
+  }
+
+  @Override
+  public void close() {
+    files.forEach(ScratchFile::close);
+  }
+}

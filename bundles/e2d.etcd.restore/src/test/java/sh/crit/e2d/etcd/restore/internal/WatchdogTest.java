@@ -1,0 +1,53 @@
+package sh.crit.e2d.etcd.restore.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The work of a restore may take any time, as long as it goes on. */
+@Tag("long")
+@Timeout(120)
+class WatchdogTest {
+  private static final Duration PATIENCE = Duration.ofMillis(500);
+
+  @TempDir Path dir;
+
+  @Test
+  void endsAProcessThatDoesNothing() throws Exception {
+    Process idle = new ProcessBuilder("cat").start();
+    try {
+      Watchdog watchdog = Watchdog.of(idle, PATIENCE);
+
+      assertEquals(128 + 9, idle.waitFor());
+      assertTrue(watchdog.verdict().orElseThrow().contains("did no work"));
+    } finally {
+      idle.destroyForcibly();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"while :; do :; done", "while :; do printf %9000s x >file; sleep 0.05; done"})
+  void leavesAProcessThatComputesOrWrites(String work) throws Exception {
+    Process busy = new ProcessBuilder("sh", "-c", work).directory(dir.toFile()).start();
+    try {
+      Watchdog watchdog = Watchdog.of(busy, PATIENCE.multipliedBy(2));
+
+      assertFalse(busy.waitFor(PATIENCE.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS));
+      assertEquals(Optional.empty(), watchdog.verdict());
+    } finally {
+      busy.destroyForcibly();
+    }
+  }
+}

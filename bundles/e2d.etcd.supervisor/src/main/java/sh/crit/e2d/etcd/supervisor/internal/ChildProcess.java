@@ -1,0 +1,151 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.common.process.ProcessInfo;
+
+/**
+ * An etcd process. If this appliance started it, its exit code is available; one that an earlier
+ * appliance started can only be observed.
+ */
+final class ChildProcess {
+  /** A killed process ends at once, unless its disk hangs. */
+  static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final String NAME_FLAG = "--name=";
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private final ProcessHandle handle;
+  private final Optional<Process> own;
+  private final String memberName;
+
+  /** Whether this process is its parent, as after a start of etcd by the launcher. */
+  private final boolean child;
+
+  private final CountDownLatch reaped = new CountDownLatch(1);
+
+  private ChildProcess(ProcessHandle handle, Optional<Process> own, String memberName) {
+    this.handle = handle;
+    this.own = own;
+    this.memberName = memberName;
+    this.child = handle.parent().equals(Optional.of(ProcessHandle.current()));
+    if (child && own.isEmpty()) {
+      var unused = handle.onExit().thenRun(reaped::countDown);
+    }
+  }
+
+  /** Wraps a process that this appliance started. */
+  static ChildProcess started(Process process, String memberName) {
+    return new ChildProcess(process.toHandle(), Optional.of(process), memberName);
+  }
+
+  /** Wraps a process that an earlier appliance, or a person, started. */
+  static ChildProcess found(ProcessHandle handle) {
+    String name =
+        ProcessInfo.of(handle).commandLine().stream()
+            .filter(argument -> argument.startsWith(NAME_FLAG))
+            .map(argument -> argument.substring(NAME_FLAG.length()))
+            .findFirst()
+            .orElse("");
+    return new ChildProcess(handle, Optional.empty(), name);
+  }
+
+  long pid() {
+    return handle.pid();
+  }
+
+  boolean adopted() {
+    return own.isEmpty();
+  }
+
+  boolean alive() {
+    return ProcessInfo.isAlive(handle);
+  }
+
+  /** Returns the member name with which it was started, empty if unknown. */
+  String memberName() {
+    return memberName;
+  }
+
+  /**
+   * Waits for the end; returns whether the process has ended. The end of a child of this process
+   * wakes the waiting thread; for any other it has to look.
+   */
+  boolean awaitEnd(Duration timeout) throws InterruptedException {
+    if (own.isPresent()) {
+      return own.get().waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+    long begin = System.nanoTime();
+    for (long left = timeout.toNanos();
+        left > 0 && alive();
+        left = timeout.toNanos() - (System.nanoTime() - begin)) {
+      if (reaped.await(child ? left : Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+    }
+    return !alive();
+  }
+
+  /** Returns the exit code of an own child that has ended; that of other processes is unknown. */
+  OptionalInt exitCode() {
+    return own.filter(process -> !process.isAlive())
+        .map(process -> OptionalInt.of(process.exitValue()))
+        .orElse(OptionalInt.empty());
+  }
+
+  /** Sends SIGTERM; returns whether that was possible. */
+  boolean terminate() {
+    return handle.destroy();
+  }
+
+  /** Sends SIGTERM, and SIGKILL if it does not end in time; returns whether it has ended. */
+  boolean end(Duration timeout, Duration killTimeout) throws InterruptedException {
+    terminate();
+    if (awaitEnd(timeout)) {
+      return true;
+    }
+    kill();
+    return awaitEnd(killTimeout);
+  }
+
+  /**
+   * Sends SIGQUIT, at which etcd prints its stacks and ends, and SIGCONT in case it is suspended.
+   * Returns whether they may have been sent.
+   */
+  boolean quit() throws InterruptedException {
+    return signal("kill -s QUIT $0; kill -s CONT $0", KILL_TIMEOUT);
+  }
+
+  /** Sends SIGSTOP, and SIGCONT after a time. Returns whether they may have been sent. */
+  boolean suspend(Duration time) throws InterruptedException {
+    return signal(
+        "trap '' HUP INT TERM; kill -s STOP $0; sleep " + time.toSeconds() + "; kill -s CONT $0",
+        time.plus(KILL_TIMEOUT));
+  }
+
+  /** Java cannot send these signals itself. The shell goes on if this process ends. */
+  private boolean signal(String script, Duration timeout) throws InterruptedException {
+    if (!alive()) {
+      return false;
+    }
+    try {
+      return new ProcessBuilder("/bin/sh", "-c", script, Long.toString(pid()))
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Sends SIGKILL; returns whether that was possible. */
+  boolean kill() {
+    return handle.destroyForcibly();
+  }
+}

@@ -1,0 +1,103 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.program.TlsFiles;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/** The command line of etcd, for version 3.4 and later. */
+final class EtcdArguments {
+  /** This argument comes first and in this form, so that a running etcd can be identified by it. */
+  private static final String DATA_DIR = "--data-dir=";
+
+  private EtcdArguments() {}
+
+  /** Returns the binary with all its arguments. */
+  static List<String> of(EtcdBinary binary, EtcdSettings settings, EtcdLaunch launch) {
+    List<String> line = new ArrayList<>();
+    line.add(binary.path().toString());
+    line.add(DATA_DIR + settings.files().dataDir());
+    line.add("--name=" + launch.name());
+    line.add(EtcdSettings.LISTEN_CLIENT + settings.listenClientUrls());
+    line.add("--advertise-client-urls=" + settings.advertiseClient());
+    line.add(EtcdSettings.LISTEN_PEER + settings.listenPeer());
+    line.add("--initial-advertise-peer-urls=" + settings.advertisePeer());
+    line.addAll(cluster(launch));
+    line.addAll(settings.server().flags(""));
+    line.addAll(settings.peer().flags("peer-"));
+    line.add("--strict-reconfig-check=true");
+    line.addAll(ofVersion(binary.version()));
+    line.addAll(compaction(settings.flags()));
+    line.addAll(CatchUpEntries.flags(binary.version(), settings, launch));
+    line.addAll(gateway(binary.version(), settings));
+    line.add("--logger=zap");
+    line.add("--log-outputs=stderr");
+    line.addAll(settings.flags());
+    return line;
+  }
+
+  /**
+   * Without compaction etcd keeps every revision until its database is full. A running etcd is not
+   * restarted for this flag.
+   */
+  private static List<String> compaction(List<String> flags) {
+    return flags.stream().anyMatch(flag -> flag.startsWith("--auto-compaction-"))
+        ? List.of()
+        : List.of("--auto-compaction-retention=1h");
+  }
+
+  /**
+   * A restart also passes the initial state, although etcd ignores it when it finds its log.
+   * Without this flag, an etcd whose log is lost would found a new cluster beside its old one. With
+   * it, such an etcd refuses to start.
+   */
+  private static List<String> cluster(EtcdLaunch launch) {
+    List<String> flags = new ArrayList<>();
+    flags.add(
+        "--initial-cluster-state=" + (launch.mode() == EtcdLaunch.Mode.FOUND ? "new" : "existing"));
+    if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
+      flags.add("--force-new-cluster=true");
+    }
+    if (!launch.mode().continues()) {
+      flags.add(
+          "--initial-cluster="
+              + launch.initialCluster().stream()
+                  .map(founder -> founder.name() + "=" + founder.peerUrl())
+                  .collect(Collectors.joining(",")));
+      flags.add("--initial-cluster-token=" + launch.token());
+    }
+    return flags;
+  }
+
+  /**
+   * Returns flags that depend on the version. With pre-vote a member that returns from a partition
+   * does not disturb the leader; it is the default from 3.5 on.
+   *
+   * <p>etcd's checks for diverged databases stay off. The initial one asks every peer for a hash
+   * before it serves clients. Peers in the same check do not answer, and each costs seven seconds
+   * that no flag shortens: three members that came back from a power failure together took 14 s to
+   * serve instead of 0.5 s, and the check had proven nothing by then. On 3.4 and 3.5 it also checks
+   * nothing before the first raft snapshot. The periodic ones answer a difference with an alarm
+   * that stops the whole cluster until an operator lifts it.
+   */
+  private static List<String> ofVersion(EtcdVersion version) {
+    return version.atLeast(3, 5) ? List.of() : List.of("--pre-vote=true");
+  }
+
+  /** etcd's gateway for JSON calls etcd itself, by default with the server certificate. */
+  private static List<String> gateway(EtcdVersion version, EtcdSettings settings) {
+    TlsFiles peer = settings.peer();
+    return version.atLeast(3, 5)
+            && peer.present()
+            && settings.server().present()
+            && TlsClient.isForServersOnly(Path.of(settings.server().cert()))
+        ? List.of("--client-cert-file=" + peer.cert(), "--client-key-file=" + peer.key())
+        : List.of();
+  }
+}

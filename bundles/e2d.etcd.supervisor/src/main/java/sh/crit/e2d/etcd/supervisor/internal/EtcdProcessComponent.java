@@ -1,0 +1,94 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.util.tracker.ServiceTracker;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.notice.WarningSource;
+
+/**
+ * Registers the {@link EtcdSupervisor}. A changed configuration replaces both: the new supervisor
+ * adopts the running etcd, and the change takes effect at etcd's next start.
+ */
+@Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class EtcdProcessComponent {
+  private static final long CERTIFICATES_TIMEOUT_MILLIS = 10_000;
+
+  private final ServiceTracker<NodeCertificates, NodeCertificates> certificates;
+  private final List<ServiceRegistration<?>> services = new ArrayList<>();
+  private final EtcdSupervisor supervisor;
+
+  /**
+   * Adopts an etcd that is already running.
+   *
+   * @throws E2dException BAD_CONFIGURATION or STORAGE_UNUSABLE; no service is registered then
+   */
+  @Activate
+  public EtcdProcessComponent(BundleContext context, EtcdConfig config) throws E2dException {
+    certificates = new ServiceTracker<>(context, NodeCertificates.class, null);
+    EtcdSettings settings = EtcdSettings.of(config, context.getProperty("e2d.home"));
+    supervisor =
+        new EtcdSupervisor(
+            settings,
+            SearchPath.parse(System.getenv("PATH")),
+            System::nanoTime,
+            FreeSpace::ofSystem,
+            config.certificatesIssued() ? this::awaitCertificates : () -> {},
+            new RestartFile(
+                settings.files(),
+                settings.home().orElse(Path.of("/")),
+                () -> configuration(context)));
+    certificates.open();
+    services.add(context.registerService(EtcdProcess.class, supervisor, null));
+    services.add(0, context.registerService(WarningSource.class, supervisor::warnings, null));
+  }
+
+  /** What the launcher reads before it starts anything. */
+  private static byte[] configuration(BundleContext context) throws IOException {
+    String file = context.getProperty("e2d.config.file");
+    return file == null ? new byte[0] : Files.readAllBytes(Path.of(file));
+  }
+
+  @Deactivate
+  void deactivate() {
+    services.forEach(ServiceRegistration::unregister);
+    supervisor.close();
+    certificates.close();
+  }
+
+  /** Waits for the files, without which etcd would end at once. */
+  private void awaitCertificates() throws E2dException {
+    NodeCertificates issuer;
+    try {
+      issuer = certificates.waitForService(CERTIFICATES_TIMEOUT_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      issuer = certificates.getService();
+    }
+    if (issuer == null) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          "etcd.start",
+          "caKey",
+          "etcd waits for its certificates, but the bundle e2d.crypto, which issues them, is"
+              + " not running");
+    }
+    issuer.await();
+  }
+}

@@ -1,0 +1,446 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.common.process.ProcessWork;
+import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
+import sh.crit.e2d.etcd.internal.program.BinaryLocator;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSelector;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.program.FlagChoice;
+import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.etcd.internal.program.PemCopies;
+import sh.crit.e2d.etcd.internal.program.RunningFlags;
+import sh.crit.e2d.etcd.internal.program.TlsFiles;
+import sh.crit.e2d.etcd.internal.program.WorkingFlags;
+import sh.crit.e2d.spi.etcd.Defragmenter;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
+
+/** Compares the program and settings of the running etcd with those of the next start. */
+final class EtcdPrograms implements EtcdProgram {
+  private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPrograms.class);
+
+  private final EtcdSettings settings;
+  private final StartSpace room;
+  private final LongSupplier running;
+  private final BinaryLocator locator;
+  private final EtcdSelector selector;
+  private final PemCopies copies;
+  private final RunningLaunch launch;
+  private final Defragmenter defragmenter;
+  private final FlagChoice choice;
+  private volatile Optional<String> refusedFlags = Optional.empty();
+
+  /** The last process whose flags were saved, because it has served. */
+  private volatile long served;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param running the process ID of the running etcd, 0 if none runs
+   */
+  EtcdPrograms(
+      EtcdSettings settings, SearchPath searchPath, StartSpace room, LongSupplier running) {
+    this.settings = settings;
+    this.room = room;
+    this.choice = new FlagChoice(settings);
+    this.running = running;
+    this.locator =
+        new BinaryLocator(
+            settings.binary(), settings.home(), searchPath, settings.files().etcdLaunch());
+    this.selector = new EtcdSelector(settings.files(), locator);
+    this.launch = new RunningLaunch(settings.files().etcdLaunch());
+    this.copies = new PemCopies(settings.files().home().resolve("tls"));
+    this.defragmenter = new OfflineDefragmenter(settings.files(), selector, room);
+  }
+
+  EtcdSelector selector() {
+    return selector;
+  }
+
+  /** Returns the arguments for a start. */
+  List<String> arguments(EtcdBinary binary, EtcdSettings with, EtcdLaunch how) {
+    return EtcdArguments.of(binary, with.readable(copies), how);
+  }
+
+  /** Returns the version that runs, or else the one that would be started. */
+  EtcdVersion version() throws E2dException {
+    Optional<LaunchRecord> was = record();
+    return (was.isPresent() ? was.get().binary() : selector.next()).version();
+  }
+
+  /** Returns the program that runs; empty if none runs or this is unknown. */
+  Optional<EtcdBinary> binary() {
+    return record().map(LaunchRecord::binary);
+  }
+
+  /** Returns with what the running etcd was started; empty if none runs or this is unknown. */
+  private Optional<LaunchRecord> record() {
+    long pid = running.getAsLong();
+    return pid == 0 ? Optional.empty() : launch.of(pid);
+  }
+
+  /** Warns while the running etcd may admit clients as members. */
+  Optional<String> peerPortWarning() {
+    return record()
+        .filter(LaunchRecord::servesPeersByTls)
+        .flatMap(was -> PeerPort.warning(settings.peer().caCert(), was.flags()));
+  }
+
+  private Optional<LaunchRecord> last() {
+    return LaunchRecord.last(settings.files().etcdLaunch());
+  }
+
+  /** Records with what a process was started. */
+  void started(long pid, EtcdBinary binary, EtcdSettings with) {
+    recordAddress(with.advertisePeer().host());
+    try {
+      LaunchRecord record = LaunchRecord.of(with, binary);
+      if (!selector.wanted().path().equals(binary.path())) {
+        // The previous program runs again: the configured one still waits for an order.
+        String before = last().map(LaunchRecord::configured).orElse("");
+        record = new LaunchRecord(before, binary, record.trust(), record.flags());
+      }
+      record.write(settings.files().etcdLaunch(), pid);
+      selector.endNeedlessOrder(binary);
+    } catch (IOException | E2dException e) {
+      LOGGER.debug("what etcd was started with cannot be recorded", e);
+    }
+  }
+
+  /** Why clients cannot reach the running etcd at the address that it tells them. */
+  private Optional<String> newAddress() throws IOException {
+    String now = settings.advertisePeer().host();
+    Path file = settings.files().address();
+    return Files.exists(file)
+        ? Optional.of(Files.readString(file).strip())
+            .filter(before -> !before.equals(now))
+            .map(before -> "with the address " + now + " instead of " + before)
+        : Optional.empty();
+  }
+
+  /** Without {@code host}, the next start tells others the same address again. */
+  private void recordAddress(String address) {
+    Path file = settings.files().address();
+    try {
+      if (!Files.exists(file) || !Files.readString(file).strip().equals(address)) {
+        DurableFile.replace(file, address + "\n");
+      }
+    } catch (IOException e) {
+      LOGGER.warn("cannot record the address of this node in {}", file, e);
+    }
+  }
+
+  /**
+   * Records what is known of an etcd without a record, which a person may have started: its
+   * arguments are known, and the rest is assumed to be what would be started now.
+   */
+  void adopted(long pid, List<String> arguments) {
+    if (LaunchRecord.read(settings.files().etcdLaunch(), pid).isPresent()) {
+      return;
+    }
+    try {
+      LaunchRecord now = LaunchRecord.of(settings, selector.next());
+      List<String> flags =
+          arguments.stream()
+              .filter(each -> TlsFiles.isFlag(each, arguments) || settings.flags().contains(each))
+              .toList();
+      new LaunchRecord(now.configured(), now.binary(), now.trust(), flags)
+          .write(settings.files().etcdLaunch(), pid);
+    } catch (IOException | E2dException e) {
+      LOGGER.debug("it is unknown with which program and settings the running etcd was started", e);
+    }
+  }
+
+  /** Chooses the flags for a start, before that replaces the record of the last one. */
+  void chooseFlags(EtcdBinary binary, EtcdLaunch.Mode mode) throws E2dException {
+    if (mode == EtcdLaunch.Mode.FOUND) {
+      // Nobody depends on a new cluster yet, and its flags decide its version.
+      choice.requireConfigured(binary);
+    }
+    WorkingFlags.of(settings.files()).ifPresent(last -> last.save(settings.files()));
+    choice.require(binary);
+    tell(choice.verdict(binary));
+  }
+
+  private void tell(FlagChoice.Verdict verdict) {
+    if (!verdict.warning().equals(refusedFlags)) {
+      refusedFlags = verdict.warning();
+      verdict.warning().ifPresent(LOGGER::warn);
+    }
+  }
+
+  @Override
+  public Optional<String> refusedFlags() {
+    return refusedFlags;
+  }
+
+  @Override
+  public void reviewFlags(BooleanSupplier serves) throws E2dException {
+    long pid = running.getAsLong();
+    Optional<LaunchRecord> was = record();
+    if (was.isEmpty()) {
+      return;
+    }
+    if (served != pid && serves.getAsBoolean() && running.getAsLong() == pid) {
+      WorkingFlags flags =
+          new WorkingFlags(was.get().binary().identity(), was.get().additionalFlags());
+      served = flags.save(settings.files()) ? pid : 0;
+    }
+    tell(choice.verdict(selector.next()));
+  }
+
+  /** Publishes the flags of a process that was started or adopted. */
+  void runs(long pid) {
+    RunningFlags.begin(
+        settings.files(),
+        launch.of(pid).map(LaunchRecord::additionalFlags).orElse(settings.flags()));
+  }
+
+  /** Lets the next start learn from the end of a process. */
+  void ended(long pid, EtcdExit exit) {
+    RunningFlags.end(settings.files());
+    if (served != pid) {
+      choice.endedEarly(exit);
+    }
+  }
+
+  /** Returns with what an etcd is started without data. */
+  EtcdSettings settingsFor(EtcdBinary binary) throws E2dException {
+    return settings.withFlags(choice.require(binary));
+  }
+
+  /**
+   * Returns with what etcd is started on existing data. If there were never certificates, the data
+   * need not be read.
+   *
+   * @throws E2dException BAD_CONFIGURATION when the members could no longer reach it
+   */
+  EtcdSettings settingsForData(EtcdBinary binary) throws E2dException {
+    boolean never =
+        settings.peer().caCert().isEmpty()
+            && last().filter(LaunchRecord::servesPeersByTls).isEmpty();
+    EtcdSettings next = withEnoughQuota(choice.require(binary), last());
+    return never
+        ? next
+        : next.asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
+  }
+
+  private EtcdSettings withEnoughQuota(List<String> flags, Optional<LaunchRecord> last) {
+    long database = settings.files().member().resolve("snap/db").toFile().length();
+    return settings.withFlags(FormerQuota.keep(flags, last.map(LaunchRecord::flags), database));
+  }
+
+  @Override
+  public Difference difference() {
+    Optional<LaunchRecord> was = record();
+    if (was.isEmpty()) {
+      return Difference.NONE;
+    }
+    try {
+      EtcdBinary found = selector.configured();
+
+      Optional<EtcdSelector.Replacement> instead = selector.replacement();
+      EtcdBinary wanted = instead.isPresent() ? selector.wanted() : found;
+      // A refusal is no reason to restart an etcd that runs, least of all with fewer flags.
+      boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
+      List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
+      EtcdSettings next = withEnoughQuota(flags, was);
+      Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
+      List<String> lines = new ArrayList<>(difference.found());
+      if (!next.flags().equals(flags)) {
+        lines.add(
+            "etcd.flags: quota-backend-bytes is less than the database has, so etcd keeps the"
+                + " former quota: write a higher one, or delete keys");
+      }
+      instead
+          .filter(r -> !r.binary().equals(found.path()))
+          .ifPresent(
+              r -> lines.add("etcd " + r.binary() + " runs, not " + found.path() + ": " + r.why()));
+      return new Difference(
+          Stream.concat(difference.wanted().stream(), newAddress().or(() -> excess(next)).stream())
+              .toList(),
+          lines);
+    } catch (E2dException e) {
+      // It serves, but would not start again after it ended.
+      return new Difference(List.of(), List.of(e.getMessage()));
+    } catch (IOException e) {
+      LOGGER.debug("a file is being replaced; the next round reads it again", e);
+      return Difference.NONE;
+    }
+  }
+
+  private Optional<String> excess(EtcdSettings next) {
+    return CatchUpEntries.excess(running.getAsLong(), next, CatchUpEntries::memory);
+  }
+
+  @Override
+  public boolean trusts(X509Certificate authority) {
+    if (running.getAsLong() == 0) {
+      return true;
+    }
+    Optional<LaunchRecord> was = record();
+    try {
+      return was.isPresent() && was.get().trusts(authority, settings);
+    } catch (IOException e) {
+      LOGGER.debug("a file is being replaced; the next round reads it again", e);
+      return false;
+    }
+  }
+
+  @Override
+  public Path configured() throws E2dException {
+    return selector.configured().path();
+  }
+
+  @Override
+  public Path bundled(String version) throws E2dException {
+    return locator.bundled(version).path();
+  }
+
+  @Override
+  public String versionToJoin(String clusterVersion) throws E2dException {
+    EtcdBinary binary = selector.joining(clusterVersion);
+    choice.require(binary);
+    return binary.version().text();
+  }
+
+  @Override
+  public String nextVersion() throws E2dException {
+    return selector.wanted().version().text();
+  }
+
+  @Override
+  public String version(Path binary) throws E2dException {
+    EtcdBinary found = locator.of(binary).locate();
+    choice.requireConfigured(found);
+    return found.version().text();
+  }
+
+  @Override
+  public List<String> checkUpgrade(Path binary) throws E2dException {
+    return new UpgradeCheck(settings, locator).of(version(), locator.of(binary).locate());
+  }
+
+  @Override
+  public void checkFlags() throws E2dException {
+    EtcdBinary next = selector.next();
+    tell(choice.tryAgain(next));
+    choice.require(next);
+  }
+
+  @Override
+  public void check() throws E2dException {
+    checkFlags();
+    // Throws if the settings do not fit the data.
+    settingsForData(selector.next());
+    settings.server().mustBeReadable();
+    settings.peer().mustBeReadable();
+    settings.server().mustBeTrusted();
+    settings.peer().mustBeTrusted();
+  }
+
+  @Override
+  public Path keep() throws E2dException {
+    long pid = running.getAsLong();
+    if (pid == 0) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED, "etcd.keep", "", "no running etcd could be kept");
+    }
+    Optional<EtcdBinary> was = record().map(LaunchRecord::binary).filter(EtcdBinary::isUnchanged);
+    return was.isPresent() ? was.get().path() : copy(pid);
+  }
+
+  @Override
+  public void preserve() throws E2dException {
+    copies.refresh(settings.server());
+    copies.refresh(settings.peer());
+    long pid = running.getAsLong();
+    Optional<LaunchRecord> record = record().filter(r -> !r.binary().isUnchanged());
+    if (record.isEmpty()) {
+      return;
+    }
+    LaunchRecord was = record.get();
+    EtcdVersion version = was.binary().version();
+    if (version.isSameLine(selector.wanted().version())) {
+      return;
+    }
+    Path kept = copy(pid);
+    try {
+      EtcdBinary binary = new EtcdBinary(kept, FileIdentity.of(kept), version);
+      new LaunchRecord(was.configured(), binary, was.trust(), was.flags())
+          .write(settings.files().etcdLaunch(), pid);
+    } catch (IOException e) {
+      LOGGER.debug("{} was deleted right after its creation; it is created again", kept, e);
+    }
+  }
+
+  /**
+   * Copies the program of a running process, whose file the kernel keeps even after its deletion.
+   *
+   * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
+   */
+  private Path copy(long pid) throws E2dException {
+    Path file = settings.files().formerEtcd();
+    Path fresh = file.resolveSibling("etcd.new");
+    Path program = Path.of("/proc", Long.toString(pid), "exe");
+    try {
+      Files.createDirectories(file.getParent(), Permissions.OWNER_DIRECTORY);
+      room.mustSufficeForCopy(
+          "a copy of the etcd that runs", file.getParent(), Files.size(program));
+      try {
+        Files.copy(program, fresh, StandardCopyOption.REPLACE_EXISTING);
+        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwx------"));
+        return Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
+      } finally {
+        Files.deleteIfExists(fresh);
+      }
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.keep",
+          file.toString(),
+          "the running etcd cannot be copied for a later return to it: " + FileErrors.reason(e),
+          e);
+    }
+  }
+
+  @Override
+  public void replace(Path binary, String why) throws E2dException {
+    selector.replace(binary, why);
+  }
+
+  @Override
+  public long loaded() {
+    return ProcessWork.loaded(running.getAsLong(), settings.files().member().resolve("snap"));
+  }
+
+  @Override
+  public Defragmenter defragmenter() {
+    return defragmenter;
+  }
+}

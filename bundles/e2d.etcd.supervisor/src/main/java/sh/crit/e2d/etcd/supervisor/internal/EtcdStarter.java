@@ -1,0 +1,124 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.etcd.data.internal.TailKeeper;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSelector;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/** Makes a recorded process of an order to start etcd. It serves one start at a time. */
+final class EtcdStarter {
+  private static final Logger LOGGER = LoggerFactory.getLogger(EtcdStarter.class);
+
+  /** For a process that was just started and has no data yet. */
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
+
+  private final EtcdSettings settings;
+  private final EtcdPrograms program;
+  private final Launcher launcher;
+  private final LogFiles logs;
+  private final StartSpace room;
+  private final ReadOnlyPort readOnly;
+  private final EtcdRecord record;
+  private final TailKeeper tail;
+
+  record Started(ChildProcess process, List<String> commandLine) {}
+
+  EtcdStarter(
+      EtcdSettings settings,
+      EtcdPrograms program,
+      Launcher launcher,
+      LogFiles logs,
+      StartSpace room,
+      ReadOnlyPort readOnly) {
+    this.settings = settings;
+    this.program = program;
+    this.launcher = launcher;
+    this.logs = logs;
+    this.room = room;
+    this.readOnly = readOnly;
+    this.record = new EtcdRecord(settings.files());
+    this.tail =
+        new TailKeeper(
+            settings.files(),
+            Clock.systemUTC(),
+            (dir, size) -> room.mustSufficeForCopy("a copy of the end of etcd's log", dir, size));
+  }
+
+  /** Checks that etcd can start on this machine, and returns the program to start. */
+  EtcdBinary check(EtcdLaunch launch) throws E2dException {
+    EtcdSelector selector = program.selector();
+    EtcdBinary binary =
+        switch (launch.mode()) {
+          case FOUND -> selector.founding(settings.flags());
+          case JOIN -> selector.joining(launch.clusterVersion());
+          case RESTART, RECOVER -> selector.nextOnData();
+        };
+    new EtcdPreflight(settings, room).check(launch);
+    record.mustBeWritable();
+    program.chooseFlags(binary, launch.mode());
+    return binary;
+  }
+
+  /** Prepares the data for a recovery or for another version, and starts etcd. */
+  Started start(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
+    if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
+      tail.keep();
+    }
+    new RecoveryJump(settings.files(), new UpgradeSnapshot(settings, program, launcher, logs))
+        .before(binary, launch);
+    if (launch.mode() == EtcdLaunch.Mode.RESTART) {
+      new UpgradeSnapshot(settings, program, launcher, logs).makeFor(binary, launch);
+    }
+    return execute(
+        binary,
+        launch.mode().continues() ? program.settingsForData(binary) : program.settingsFor(binary),
+        launch);
+  }
+
+  private Started execute(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch)
+      throws E2dException, IOException {
+    logs.begin();
+    List<String> line = readOnly.arguments(program.arguments(binary, with, launch), launch);
+    Process process = launcher.execute(line, settings.files().home(), logs.current());
+    ChildProcess child = ChildProcess.started(process, launch.name());
+    recordOrEnd(child);
+    program.started(child.pid(), binary, with);
+    LOGGER
+        .atInfo()
+        .addKeyValue("pid", process.pid())
+        .addKeyValue("member", launch.name())
+        .addKeyValue("mode", launch.mode())
+        .addKeyValue("version", binary.version())
+        .log("etcd is started");
+    return new Started(child, line);
+  }
+
+  /** Without a record, commands and the next appliance may not find etcd. */
+  private void recordOrEnd(ChildProcess child) throws E2dException {
+    try {
+      record.write(child.pid());
+    } catch (E2dException e) {
+      end(child);
+      throw e;
+    }
+  }
+
+  private static void end(ChildProcess child) {
+    try {
+      if (!child.end(END_TIMEOUT, ChildProcess.KILL_TIMEOUT)) {
+        LOGGER.atError().addKeyValue("pid", child.pid()).log("etcd cannot be stopped");
+      }
+    } catch (InterruptedException e) {
+      child.kill();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

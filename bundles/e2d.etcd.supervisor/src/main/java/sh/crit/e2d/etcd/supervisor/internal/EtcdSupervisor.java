@@ -1,0 +1,383 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.program.ProcessFinder;
+import sh.crit.e2d.etcd.internal.tls.RejectedClients;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.spi.etcd.RestartPermit;
+
+/**
+ * Keeps the state of the one etcd of this node, from its start or adoption to its end. An {@link
+ * EtcdStarter} starts the process, and a {@link ProcessMonitor} follows it.
+ *
+ * <p>A lock prevents {@link #start} and {@link #stop} from running at the same time. The state is
+ * replaced as a whole, and read without the lock. Two threads replace it, never at the same time:
+ * the one that starts etcd, and the one that monitors the process until its end.
+ */
+final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSupervisor.class);
+  private static final long LOG_LIMIT = 8L * 1024 * 1024;
+
+  private final EtcdSettings settings;
+  private final EtcdPrograms program;
+  private final EtcdStarter starter;
+  private final LongSupplier clock;
+  private final LogFiles logs;
+  private final ProcessFinder finder;
+  private final EtcdRecord record;
+  private final RestartFile restart;
+  private final StartSpace room;
+  private final Preparation preparation;
+  private final ReadOnlyPort readOnly;
+  private final RejectedClients rejected;
+  private final StateListeners listeners = new StateListeners();
+  private final ReentrantLock order = new ReentrantLock();
+  private volatile EtcdProcessState state;
+  private volatile ProcessMonitor monitor;
+  private volatile boolean closed;
+
+  /**
+   * Adopts an etcd that is already running.
+   *
+   * @param clock monotonic, in nanoseconds
+   * @param preparation awaited before each start
+   * @param restart how the next appliance starts etcd
+   * @throws E2dException STORAGE_UNUSABLE when there is one and its log cannot be read
+   */
+  EtcdSupervisor(
+      EtcdSettings settings,
+      SearchPath searchPath,
+      LongSupplier clock,
+      FreeSpace space,
+      Preparation preparation,
+      RestartFile restart)
+      throws E2dException {
+    this.preparation = preparation;
+    this.restart = restart;
+    this.settings = settings;
+    this.rejected = new RejectedClients(clock);
+    this.readOnly = new ReadOnlyPort(settings, rejected);
+    this.clock = clock;
+    this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
+    this.finder = new ProcessFinder(settings.files());
+    this.record = new EtcdRecord(settings.files());
+    this.room = new StartSpace(settings.files(), space);
+    this.program = new EtcdPrograms(settings, searchPath, room, () -> state().pid());
+    this.starter =
+        new EtcdStarter(settings, program, new Launcher(searchPath), logs, room, readOnly);
+    this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
+    Optional<ProcessHandle> running = finder.find();
+    if (running.isPresent() && !RecoveryJump.endsLeftover(settings.files(), running.get())) {
+      adopt(running.get());
+    }
+  }
+
+  /** What other bundles must do before etcd can start. */
+  interface Preparation {
+    /** Returns when the preparation is complete. */
+    void await() throws E2dException;
+  }
+
+  @Override
+  public void start(EtcdLaunch launch) throws E2dException {
+    preparation.await();
+    order.lock();
+    try {
+      mustNotRun();
+      EtcdBinary binary = starter.check(launch);
+      requireNotClosed();
+      EtcdStarter.Started started = starter.start(binary, launch);
+      follow(started.process(), started.commandLine());
+    } catch (IOException e) {
+      throw unusable("etcd cannot be started in " + settings.files().home(), e);
+    } finally {
+      order.unlock();
+    }
+  }
+
+  @Override
+  public void stop(Duration timeout) throws E2dException {
+    order.lock();
+    try {
+      ProcessMonitor current = monitor;
+      if (current == null || !state.running()) {
+        return;
+      }
+      current.markStopping();
+      LOGGER.atInfo().addKeyValue("pid", current.process().pid()).log("stopping etcd");
+      current.process().terminate();
+      if (!current.awaitEnd(timeout)) {
+        if (!timeout.isZero()) {
+          LOGGER.atWarn().addKeyValue("pid", state.pid()).log("etcd does not stop: killing it");
+        }
+        kill(current);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failed(monitor, "interrupted while waiting for etcd to end");
+    } finally {
+      order.unlock();
+    }
+  }
+
+  @Override
+  public void abort() throws E2dException {
+    order.lock();
+    try {
+      ProcessMonitor current = monitor;
+      if (current == null || !state.running()) {
+        return;
+      }
+      current.markAborting();
+      StackDump dump = new StackDump(logs.current());
+      try {
+        if (!current.process().quit() || !current.awaitEnd(StackDump.TIMEOUT)) {
+          kill(current);
+        }
+      } finally {
+        dump.keep();
+      }
+    } catch (InterruptedException e) {
+      monitor.process().kill();
+      Thread.currentThread().interrupt();
+      throw failed(monitor, "interrupted while waiting for etcd to end");
+    } finally {
+      order.unlock();
+    }
+  }
+
+  @Override
+  public void suspend(Duration time) throws E2dException {
+    order.lock();
+    try {
+      if (state.running() && !monitor.process().suspend(time)) {
+        throw failed(monitor, "etcd could not be suspended");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failed(monitor, "interrupted while etcd is suspended");
+    } finally {
+      order.unlock();
+    }
+  }
+
+  private static void kill(ProcessMonitor current) throws E2dException, InterruptedException {
+    current.process().kill();
+    if (!current.awaitEnd(ChildProcess.KILL_TIMEOUT)) {
+      throw failed(current, "etcd, process " + current.process().pid() + ", cannot be stopped");
+    }
+  }
+
+  @Override
+  public void permitRestart(RestartPermit permit) throws E2dException {
+    Optional<EtcdBinary> binary = program.binary();
+    Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
+    if (program.difference().wanted().stream().anyMatch(line -> line.matches("with(out)? --.*"))) {
+      // The next start must get the new flags, which may mend what keeps etcd from being restarted.
+      restart.delete();
+    } else if (binary.isPresent() && process.isPresent()) {
+      restart.write(
+          permit,
+          binary.get(),
+          ProcessInfo.of(process.get()).commandLine(),
+          settings.advertisePeer().host());
+    }
+  }
+
+  @Override
+  public void forbidRestart() throws E2dException {
+    restart.delete();
+  }
+
+  @Override
+  public EtcdProcessState state() {
+    return state;
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return readOnly.isNeeded();
+  }
+
+  @Override
+  public String version() throws E2dException {
+    return program.version().text();
+  }
+
+  @Override
+  public EtcdProgram program() {
+    return program;
+  }
+
+  /** What is wrong with etcd's flags, its ports and their clients. */
+  List<String> warnings() {
+    return Stream.of(
+            program.refusedFlags().stream().toList(),
+            settings.openPorts(),
+            program.peerPortWarning().stream().toList(),
+            rejected.warnings())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  @Override
+  public Subscription onChange(Runnable listener) {
+    return listeners.add(listener);
+  }
+
+  /**
+   * Stops monitoring etcd, which continues to run. A start in progress is not awaited: its etcd is
+   * recorded for the next appliance and not monitored.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    readOnly.close();
+    ProcessMonitor current = monitor;
+    if (current != null) {
+      abandon(current);
+    }
+  }
+
+  private static void abandon(ProcessMonitor monitor) {
+    try {
+      monitor.abandon();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void requireNotClosed() throws E2dException {
+    if (closed) {
+      Path dir = settings.files().dataDir();
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "etcd.start",
+          dir.toString(),
+          "etcd is not started on " + dir + ": the appliance is stopping");
+    }
+  }
+
+  private void mustNotRun() throws E2dException {
+    Optional<Long> pid =
+        state.running() ? Optional.of(state.pid()) : finder.find().map(ProcessHandle::pid);
+    if (pid.isPresent()) {
+      Path dir = settings.files().dataDir();
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "etcd.start",
+          dir.toString(),
+          "etcd is already running on " + dir + ", process " + pid.get());
+    }
+  }
+
+  private void adopt(ProcessHandle handle) throws E2dException {
+    try {
+      renew(handle.pid());
+      LOGGER.atInfo().addKeyValue("pid", handle.pid()).log("adopted a running etcd");
+      List<String> line = ProcessInfo.of(handle).commandLine();
+      program.adopted(handle.pid(), line);
+      follow(ChildProcess.found(handle), line);
+    } catch (IOException e) {
+      throw unusable("the log of the running etcd cannot be read", e);
+    }
+  }
+
+  /**
+   * An etcd that serves is not stopped when its record cannot be written, because it was found
+   * without one.
+   */
+  private void renew(long pid) {
+    try {
+      record.renew(pid);
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", settings.files().etcdPid())
+          .addKeyValue("error", FileErrors.reason(e))
+          .log("cannot record the process of the running etcd; bin/stop would not find it");
+    }
+  }
+
+  private void follow(ChildProcess process, List<String> commandLine) throws IOException {
+    ProcessMonitor next =
+        new ProcessMonitor(
+            process,
+            logs,
+            line -> rejected.logged(line.message(), line.fields()),
+            room::exhausted,
+            listeners::tell,
+            restart::touch,
+            exit -> ended(process.pid(), exit));
+    program.runs(process.pid());
+    readOnly.follow(commandLine);
+    state =
+        new EtcdProcessState(
+            true, process.pid(), process.adopted(), clock.getAsLong(), state.lastExit());
+    monitor = next;
+    next.start();
+    if (closed) {
+      readOnly.close();
+      abandon(next);
+    }
+  }
+
+  /** Called again after a failure, when the next etcd may run already. */
+  private void ended(long pid, EtcdExit exit) {
+    if (state.pid() != pid) {
+      return;
+    }
+    readOnly.close();
+    program.ended(pid, exit);
+    // Before the state allows the next start, which writes a new record.
+    try {
+      record.delete();
+    } catch (IOException e) {
+      LOGGER.atWarn().addKeyValue("error", e).log("cannot delete the record of etcd's process");
+    }
+    state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.of(exit));
+    LOGGER
+        .atInfo()
+        .addKeyValue("pid", pid)
+        .addKeyValue("reason", exit.reason())
+        .addKeyValue("exitCode", exit.exitCode())
+        .addKeyValue("detail", exit.detail())
+        .log("etcd has ended");
+    listeners.tell();
+  }
+
+  private E2dException unusable(String message, IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        "etcd.start",
+        settings.files().dataDir().toString(),
+        message + ": " + e,
+        e);
+  }
+
+  private static E2dException failed(ProcessMonitor monitor, String message) {
+    return new E2dException(
+        ErrorCode.FAILED, "etcd.stop", Long.toString(monitor.process().pid()), message);
+  }
+}

@@ -1,0 +1,34 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.process.DetachedProcess;
+import sh.crit.e2d.common.process.SearchPath;
+
+/** Executes etcd so that it outlives the appliance. */
+final class Launcher {
+  private static final Logger LOGGER = LoggerFactory.getLogger(Launcher.class);
+
+  private final SearchPath searchPath;
+
+  Launcher(SearchPath searchPath) {
+    this.searchPath = searchPath;
+  }
+
+  /**
+   * Executes a command line. Returns when the process has ended or has become etcd.
+   *
+   * @param commandLine the binary and its arguments, at least one
+   * @param directory its working directory
+   * @param log appended to
+   */
+  Process execute(List<String> commandLine, Path directory, Path log) throws IOException {
+    if (searchPath.find("setsid").isEmpty()) {
+      LOGGER.warn("no setsid on PATH: a Ctrl-C that ends the appliance will end etcd as well");
+    }
+    return DetachedProcess.start(commandLine, directory, log, searchPath);
+  }
+}

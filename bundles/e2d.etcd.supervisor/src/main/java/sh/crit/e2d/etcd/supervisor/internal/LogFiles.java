@@ -1,0 +1,89 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.NumberedFiles;
+import sh.crit.e2d.etcd.internal.program.LogTail;
+
+/**
+ * etcd's current log file and the ones before it: {@code etcd.log}, {@code etcd.log.1} (the newest
+ * of the old) and so on. Every start of etcd begins a new file, so the current one belongs to a
+ * single process.
+ */
+final class LogFiles {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LogFiles.class);
+
+  /** Limits the rounds, because etcd may write faster than we copy. */
+  private static final int COPY_ROUNDS = 8;
+
+  private final NumberedFiles files;
+  private final long limit;
+
+  /**
+   * Creates it.
+   *
+   * @param directory created if missing
+   * @param limit maximum size of the current file in bytes
+   */
+  LogFiles(Path directory, long limit) {
+    this.files = new NumberedFiles(directory.resolve("etcd.log"));
+    this.limit = limit;
+  }
+
+  /** Returns the current file. */
+  Path current() {
+    return files.current();
+  }
+
+  /** Rotates the current file and begins an empty one. */
+  void begin() throws IOException {
+    files.begin();
+  }
+
+  /**
+   * Keeps the current file within its limit. etcd holds it open while it runs, so the file is
+   * copied and then truncated; etcd appends, and so continues at the new end. What etcd writes in
+   * the few microseconds between the last check and the truncation is lost.
+   *
+   * @param tail keeps the right position; it has read the whole file
+   * @param drain makes it read what was added since
+   */
+  void bound(LogTail tail, Runnable drain) throws IOException {
+    if (tail.position() <= limit) {
+      return;
+    }
+    try (FileChannel from =
+        FileChannel.open(current(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      copyAside(from, tail, drain);
+      from.truncate(0);
+      tail.rewind();
+    }
+  }
+
+  /**
+   * Without room for a copy, the file is truncated without one, because it must not grow further.
+   */
+  private void copyAside(FileChannel from, LogTail tail, Runnable drain) {
+    try {
+      files.shift();
+      try (FileChannel to =
+          FileChannel.open(files.old(1), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        long copied = 0;
+        for (int round = 0; round < COPY_ROUNDS && copied < from.size(); round++) {
+          drain.run();
+          copied += from.transferTo(copied, tail.position() - copied, to);
+        }
+      }
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", current())
+          .addKeyValue("error", e)
+          .log("etcd's log is truncated without a copy");
+    }
+  }
+}

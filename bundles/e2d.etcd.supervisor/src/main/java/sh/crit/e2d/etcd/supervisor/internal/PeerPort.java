@@ -1,0 +1,69 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.client.tls.PemFile;
+
+/**
+ * Tells whether certificates of clients may open the members' port, where no role guards anything.
+ *
+ * <p>etcd admits every certificate of the authority there, unless it names other addresses than the
+ * caller's, or a flag asks for a certain name.
+ */
+final class PeerPort {
+  private static final Pattern ONLY_MEMBERS =
+      Pattern.compile("--peer-cert-allowed-(cn|hostname)=.+");
+  private static final Pattern ANY_ADDRESS =
+      Pattern.compile("--(experimental-)?peer-skip-client-san-verification=(?i:1|t|true)");
+
+  /** The chart has always named its authorities like this, also those of cert-manager. */
+  private static final Pattern OF_CHART = Pattern.compile("CN=[a-z][a-z0-9-]* authority");
+
+  private static final String NAME_CONSTRAINTS = "2.5.29.30";
+
+  private PeerPort() {}
+
+  /**
+   * Returns a warning if they may.
+   *
+   * @param caCert the file with the authorities; empty for none
+   * @param flags those with which etcd runs
+   */
+  static Optional<String> warning(String caCert, List<String> flags) {
+    if (caCert.isEmpty() || flags.stream().anyMatch(ONLY_MEMBERS.asMatchPredicate())) {
+      return Optional.empty();
+    }
+    Optional<String> cause =
+        flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
+            ? Optional.of("etcd.flags turn the check of addresses off, so certificates of clients")
+            : authorities(caCert).stream().flatMap(each -> cause(each).stream()).findFirst();
+    return cause.map(
+        words ->
+            words
+                + " open the members' port, where no role guards the data: set"
+                + " peer-cert-allowed-cn in etcd.flags to the common name of the members'"
+                + " certificates, which is e2d-peer if e2d has issued them");
+  }
+
+  private static Optional<String> cause(X509Certificate authority) {
+    if (OF_CHART.matcher(authority.getSubjectX500Principal().getName()).matches()) {
+      return Optional.of("client certificates from an earlier chart name no address, so they");
+    }
+    return Optional.ofNullable(authority.getExtensionValue(NAME_CONSTRAINTS))
+        .map(any -> "client certificates that e2d issues under name constraints");
+  }
+
+  private static List<X509Certificate> authorities(String caCert) {
+    try {
+      return PemFile.read(Path.of(caCert)).certificates();
+    } catch (IOException | GeneralSecurityException e) {
+      // The status tells of that file already.
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,274 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
+import sh.crit.e2d.etcd.internal.program.LogLine;
+import sh.crit.e2d.etcd.internal.program.LogTail;
+import sh.crit.e2d.spi.notice.Loop;
+
+/**
+ * Monitors one etcd process. One thread notices its end and explains it. Another forwards its log
+ * and limits the size of the log file, so that a disk which hangs hides no end. The process does
+ * not depend on the monitor.
+ */
+final class ProcessMonitor {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ProcessMonitor.class);
+
+  /** How often the log is read. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** How long the next of the last lines may take before the end is reported without them. */
+  private static final Duration LAST_LINES = Duration.ofSeconds(5);
+
+  /**
+   * The logger has a short name, so that the level of etcd's log can be set separately from that of
+   * this bundle.
+   */
+  private static final Logger ETCD = LoggerFactory.getLogger("etcd");
+
+  /** Fields repeat what any client has sent, such as the server name of a rejected connection. */
+  private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+  private final ChildProcess process;
+  private final LogFiles files;
+  private final LogTail tail;
+  private final Consumer<LogLine> logged;
+  private final Supplier<Optional<String>> fullDisk;
+  private final ExitDiagnosis clues = new ExitDiagnosis();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final Loop watching = new Loop("the supervision of etcd", Loop.BRIEF, LOGGER::error);
+  private final Loop reading = new Loop("the reading of etcd's log", Loop.BRIEF, LOGGER::error);
+  private final Thread thread;
+  private final Thread reader;
+  private volatile boolean exited;
+  private final AtomicLong lines = new AtomicLong();
+  private volatile boolean stopping;
+  private volatile boolean aborting;
+  private volatile boolean abandoned;
+  private boolean replaying;
+
+  /**
+   * Starts monitoring.
+   *
+   * @param process the process
+   * @param logged gets each new line of the log, on the thread that reads it
+   * @param fullDisk returns a message if no space is left on the disk
+   * @param begin called once on the thread, first
+   * @param runs called each second while the process runs, on the thread that reads the log
+   * @param end called on the thread when the process has ended, and again if it fails; not after
+   *     {@link #abandon}
+   */
+  ProcessMonitor(
+      ChildProcess process,
+      LogFiles files,
+      Consumer<LogLine> logged,
+      Supplier<Optional<String>> fullDisk,
+      Runnable begin,
+      Runnable runs,
+      Consumer<EtcdExit> end)
+      throws IOException {
+    this.process = process;
+    this.fullDisk = fullDisk;
+    this.files = files;
+    this.logged = logged;
+    this.replaying = process.adopted();
+    this.tail =
+        process.adopted() ? LogTail.ofLastPart(files.current()) : new LogTail(files.current(), 0);
+    this.thread = new Thread(() -> follow(begin, end), "e2d-etcd-" + process.pid());
+    thread.setDaemon(true);
+    this.reader = new Thread(() -> read(runs), "e2d-etcd-log");
+    reader.setDaemon(true);
+  }
+
+  void start() {
+    reader.start();
+    thread.start();
+  }
+
+  ChildProcess process() {
+    return process;
+  }
+
+  /** Marks a later end of the process as requested. */
+  void markStopping() {
+    stopping = true;
+  }
+
+  /** The same, and leaves the stack dump that follows in the log file, without forwarding it. */
+  void markAborting() {
+    stopping = true;
+    aborting = true;
+  }
+
+  /** Waits until the end was noticed and reported; returns whether it was. */
+  boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Stops monitoring within a tick, and leaves the process running. */
+  void abandon() throws InterruptedException {
+    // No interrupt: it would close the log file in the middle of a read.
+    abandoned = true;
+    LockSupport.unpark(reader);
+    thread.join(TICK.multipliedBy(2).toMillis());
+    reader.join(TICK.toMillis());
+  }
+
+  private void follow(Runnable begin, Consumer<EtcdExit> end) {
+    try (watching) {
+      Runnable turn = () -> reportEnd(end);
+      watching.turn(begin);
+      while (!abandoned && ended.getCount() > 0) {
+        if (!watching.turn(turn)) {
+          LockSupport.parkNanos(TICK.toNanos());
+        }
+      }
+    }
+  }
+
+  /** Returns after a tick if the process still runs. */
+  private void reportEnd(Consumer<EtcdExit> end) {
+    try {
+      if (!process.awaitEnd(TICK)) {
+        return;
+      }
+      if (!exited) {
+        exited = true;
+        awaitLastLines();
+      }
+    } catch (InterruptedException e) {
+      LOGGER.debug("interrupted; etcd is monitored until it ends or is abandoned", e);
+      return;
+    }
+    EtcdExit exit;
+    synchronized (clues) {
+      exit = clues.conclude(process.exitCode(), stopping, fullDisk);
+    }
+    end.accept(exit);
+    ended.countDown();
+  }
+
+  private void awaitLastLines() throws InterruptedException {
+    LockSupport.unpark(reader);
+    long before;
+    do {
+      watching.progress();
+      before = lines.get();
+      reader.join(LAST_LINES.toMillis());
+    } while (reader.isAlive() && before != lines.get());
+  }
+
+  private void read(Runnable runs) {
+    try (reading) {
+      Runnable turn =
+          () -> {
+            drainAndRotate();
+            if (!exited) {
+              runs.run();
+            }
+          };
+      if (replaying) {
+        // An earlier appliance has forwarded these lines; they are only read to explain the end.
+        reading.turn(this::drain);
+        replaying = false;
+      }
+      for (pause(); !exited && !abandoned; pause()) {
+        reading.turn(turn);
+      }
+      // The file is only complete now. After the end was reported, it belongs to the next etcd.
+      if (exited && ended.getCount() > 0) {
+        reading.turn(turn);
+        reading.turn(() -> tail.finish(this::take));
+      }
+    }
+  }
+
+  private void pause() {
+    if (!exited && !abandoned) {
+      LockSupport.parkNanos(TICK.toNanos());
+    }
+  }
+
+  private void drainAndRotate() {
+    try {
+      drain();
+      if (ended.getCount() > 0 && !aborting) {
+        files.bound(tail, this::drain);
+      }
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", files.current())
+          .addKeyValue("error", e)
+          .log("cannot keep etcd's log within its limit");
+    }
+  }
+
+  private void drain() {
+    try {
+      tail.drain(this::take);
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", files.current())
+          .addKeyValue("error", e)
+          .log("cannot read etcd's log");
+    }
+  }
+
+  private void take(String text) {
+    LogLine line = LogLine.parse(text);
+    synchronized (clues) {
+      clues.accept(line);
+    }
+    lines.incrementAndGet();
+    reading.progress();
+    if (!replaying && !(aborting && line.level() == LogLine.Level.RAW)) {
+      logged.accept(line);
+      forward(line);
+    }
+  }
+
+  /** Forwards a line of etcd's log to the appliance's log. */
+  private void forward(LogLine line) {
+    if (line.message().isBlank()) {
+      return;
+    }
+    LoggingEventBuilder event = at(isAboutOurDirectory(line) ? LogLine.Level.DEBUG : line.level());
+    event = event.addKeyValue("member", process.memberName());
+    for (var field : line.fields().entrySet()) {
+      event =
+          event.addKeyValue(field.getKey(), UNPRINTABLE.matcher(field.getValue()).replaceAll(" "));
+    }
+    event.log(line.message());
+  }
+
+  /**
+   * At each start etcd warns that it does not know the directory that the appliance keeps there.
+   */
+  private static boolean isAboutOurDirectory(LogLine line) {
+    return line.message().startsWith("found invalid file") && line.field("filename").equals("e2d");
+  }
+
+  private static LoggingEventBuilder at(LogLine.Level level) {
+    return switch (level) {
+      case DEBUG -> ETCD.atDebug();
+      case INFO -> ETCD.atInfo();
+      case WARN, RAW -> ETCD.atWarn();
+      case ERROR, FATAL -> ETCD.atError();
+    };
+  }
+}

@@ -1,0 +1,116 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Clock;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
+import sh.crit.e2d.etcd.data.internal.IndexRaiser;
+import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;
+import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
+import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
+import sh.crit.e2d.etcd.restore.internal.writer.PendingRecovery;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
+
+/**
+ * Carries out a {@link PendingRecovery} before etcd starts. The end of the log has to be applied
+ * with its own revisions, so etcd first runs alone at a port that no client knows.
+ */
+record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(RecoveryJump.class);
+
+  /** An etcd that is ended right after its start may not have noted its snapshot in the log. */
+  private static final int ATTEMPTS = 3;
+
+  /** A restart finishes what a crash has interrupted, if the other members are gone already. */
+  void before(EtcdBinary binary, EtcdLaunch launch) throws E2dException, IOException {
+    if (!Files.exists(files.pendingRecovery())) {
+      return;
+    }
+    try {
+      IndexRaiser member = new IndexRaiser(files.member());
+      boolean halfDone = member.isHalfDone() && Files.exists(files.recoveredRevision());
+      if (halfDone
+          || ((launch.mode() == EtcdLaunch.Mode.RECOVER || isAlone())
+              && settle(binary, launch, member.term()))) {
+        PendingRecovery.read(files)
+            .apply(files, new RestoreTime(System.currentTimeMillis()), launch.readOnly());
+        LOGGER.info("the recovered member has jumped beyond all that clients have seen");
+      }
+      Files.delete(files.pendingRecovery());
+      DurableFile.sync(files.member());
+    } catch (CorruptDataException e) {
+      throw new IOException(e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the recovery was interrupted", e);
+    }
+  }
+
+  /**
+   * Ends an etcd that a killed appliance has left at the private port, and returns whether it did.
+   * If it were adopted, other members could join it before the jump.
+   */
+  static boolean endsLeftover(NodeFiles files, ProcessHandle etcd) {
+    if (!Files.exists(files.pendingRecovery())
+        || !ProcessInfo.of(etcd).commandLine().contains(UpgradeSnapshot.EAGER)) {
+      return false;
+    }
+    LOGGER.info("stopping the etcd of a recovery that was interrupted");
+    try {
+      return ChildProcess.found(etcd).end(ChildProcess.KILL_TIMEOUT, ChildProcess.KILL_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private boolean isAlone() {
+    DataDescriptor data = new EtcdDataDirectory(files, Clock.systemUTC()).inspect();
+    return data.members().stream()
+        .filter(member -> !member.learner())
+        .map(Member::id)
+        .toList()
+        .equals(List.of(data.memberId()));
+  }
+
+  /**
+   * Runs etcd until it has a snapshot of a term of its own, and so of its whole log. If that fails,
+   * the start that follows tells why.
+   */
+  private boolean settle(EtcdBinary binary, EtcdLaunch launch, long term)
+      throws E2dException, CorruptDataException, InterruptedException {
+    String later = SnapshotFile.name(new LogSnapshot(0, term + 1));
+    PrivatePortKeys keys = new PrivatePortKeys(files.readOnly());
+    String problem = "etcd wrote no snapshot";
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      try {
+        snapshots.make(
+            binary,
+            launch,
+            line -> PrivatePort.arguments(line, keys),
+            file -> file.getFileName().toString().compareTo(later) > 0);
+        if (new IndexRaiser(files.member()).hasSnapshotAfter(term)) {
+          return true;
+        }
+      } catch (IOException e) {
+        problem = FileErrors.reason(e);
+      }
+    }
+    LOGGER.warn("the recovery cannot raise the revision, so restart all clients: {}", problem);
+    return false;
+  }
+}

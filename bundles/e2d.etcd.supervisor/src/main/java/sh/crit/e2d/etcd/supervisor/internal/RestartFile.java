@@ -1,0 +1,131 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.LastMachine;
+import sh.crit.e2d.common.machine.StartConditions;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.spi.etcd.RestartPermit;
+import sh.crit.e2d.spi.etcd.RestartRecord;
+
+/** Tells the next appliance how to start etcd before anything else. */
+final class RestartFile {
+  private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
+  private static final String STATE = "--initial-cluster-state=";
+
+  /** Flags of a founder, of a member that joined, and of one that continued alone. */
+  private static final Set<String> OF_FIRST_START =
+      Set.of("--initial-cluster", "--initial-cluster-token", "--force-new-cluster");
+
+  private static final long TOUCH_MILLIS = 30_000;
+
+  private final NodeFiles files;
+  private final Path home;
+  private final Configuration configuration;
+
+  /**
+   * @param home the directory of the appliance
+   */
+  RestartFile(NodeFiles files, Path home, Configuration configuration) {
+    this.files = files;
+    this.home = home;
+    this.configuration = configuration;
+  }
+
+  /** What the node was configured with. */
+  interface Configuration {
+    byte[] content() throws IOException;
+  }
+
+  /**
+   * Writes the file, unless the next start has to prepare something. The data belongs to this
+   * machine from now on.
+   *
+   * @param binary the program that runs
+   * @param running its command line
+   * @param host where other machines reach it
+   */
+  void write(RestartPermit permit, EtcdBinary binary, List<String> running, String host)
+      throws E2dException {
+    List<String> commandLine = again(binary.path(), running);
+    try {
+      LastMachine.record(files.machine());
+      if (binary.isUnchanged() && isRepeatable(commandLine)) {
+        StartConditions now =
+            StartConditions.of(
+                configuration.content(),
+                System.getenv(),
+                RestartRecord.programs(binary.path(), home),
+                files.member(),
+                host);
+        DurableFile.replace(
+            files.etcdRestart(), new RestartRecord(permit, now.values(), commandLine).text());
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  private boolean isRepeatable(List<String> commandLine) {
+    String copies = files.home().resolve("tls").toString();
+    return commandLine.stream().noneMatch(w -> w.contains(copies) || w.indexOf('\n') >= 0);
+  }
+
+  /** The arguments of the running process, as for a start on its data. */
+  private static List<String> again(Path binary, List<String> running) {
+    List<String> line = new ArrayList<>(List.of(binary.toString()));
+    for (String word : running) {
+      if (word.startsWith(STATE)) {
+        line.add(STATE + "existing");
+      } else if (word.startsWith("--") && !OF_FIRST_START.contains(word.split("=", 2)[0])) {
+        line.add(word);
+      }
+    }
+    return line;
+  }
+
+  /**
+   * Dates the file, if there is one, because the log of a quiet etcd does not show that it runs.
+   */
+  void touch() {
+    File file = files.etcdRestart().toFile();
+    long dated = file.lastModified();
+    long now = System.currentTimeMillis();
+    if (dated != 0 && Math.abs(now - dated) > TOUCH_MILLIS && !file.setLastModified(now)) {
+      LOGGER.debug("{} cannot be dated", file);
+    }
+  }
+
+  /** Deletes the file, if there is one. */
+  void delete() throws E2dException {
+    try {
+      if (Files.deleteIfExists(files.etcdRestart())) {
+        DurableFile.sync(files.home());
+        LOGGER.debug("the next start looks at everything before it starts etcd");
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  private E2dException unusable(IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        "etcd.permit",
+        files.etcdRestart().toString(),
+        files.etcdRestart() + " cannot be changed: " + FileErrors.reason(e),
+        e);
+  }
+}

@@ -1,0 +1,40 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
+
+/** Those who want to hear when the state of etcd changes. Safe for several threads. */
+final class StateListeners {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StateListeners.class);
+
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+  EtcdProcess.Subscription add(Runnable listener) {
+    Listener entry = new Listener(listener);
+    listeners.add(entry);
+    return () -> listeners.remove(entry);
+  }
+
+  /** A class, not a record: the same task may be registered twice, and is removed by identity. */
+  private static final class Listener {
+    private final Runnable task;
+
+    Listener(Runnable task) {
+      this.task = task;
+    }
+  }
+
+  /** A failure of one listener does not prevent the calls of the others. */
+  void tell() {
+    for (Listener listener : listeners) {
+      try {
+        listener.task.run();
+      } catch (RuntimeException | Error e) {
+        LOGGER.error("a listener for changes of etcd's state failed", e);
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.process.ProcessWork;
+import sh.crit.e2d.common.process.StallDetector;
+import sh.crit.e2d.etcd.data.internal.V2Requests;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/**
+ * Has the etcd that ran last write a snapshot of its state, so that its successor need not read the
+ * log before it. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that
+ * earlier versions leave there.
+ */
+final class UpgradeSnapshot {
+  private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeSnapshot.class);
+  private static final Duration STALL = Duration.ofMinutes(1);
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration LOOK = Duration.ofMillis(100);
+
+  /**
+   * At its start etcd does not know yet that the last entries are decided, and its first snapshot
+   * may end before them. The next one includes them.
+   */
+  private static final int MAX_SNAPSHOTS = 3;
+
+  private static final String COUNT = "--snapshot-count=";
+  static final String EAGER = COUNT + 1;
+
+  private final EtcdSettings settings;
+  private final EtcdPrograms programs;
+  private final Launcher launcher;
+  private final LogFiles logs;
+
+  UpgradeSnapshot(EtcdSettings settings, EtcdPrograms programs, Launcher launcher, LogFiles logs) {
+    this.settings = settings;
+    this.programs = programs;
+    this.launcher = launcher;
+    this.logs = logs;
+  }
+
+  /** Does nothing unless it is needed. If it fails, the successor tells why it does not start. */
+  void makeFor(EtcdBinary next, EtcdLaunch launch) throws E2dException {
+    Optional<EtcdBinary> last =
+        LaunchRecord.last(settings.files().etcdLaunch())
+            .map(LaunchRecord::binary)
+            .filter(EtcdBinary::isUnchanged)
+            .filter(binary -> !binary.version().atLeast(3, 6) && next.version().atLeast(3, 6));
+    try {
+      int made = 0;
+      while (last.isPresent() && made++ < MAX_SNAPSHOTS && V2Requests.remain(settings.files())) {
+        LOGGER
+            .atInfo()
+            .addKeyValue("version", last.get().version())
+            .log("etcd writes a snapshot first, because its successor cannot read its log");
+        make(last.get(), launch);
+      }
+    } catch (IOException e) {
+      LOGGER.warn("etcd could not write a snapshot before the upgrade: {}", FileErrors.reason(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Runs this etcd as the member that it is, until it has written a snapshot. It is recorded with
+   * its flags, so that an appliance that finds it after a crash knows which etcd it is, and
+   * restarts it without them.
+   */
+  void make(EtcdBinary binary, EtcdLaunch launch)
+      throws IOException, E2dException, InterruptedException {
+    make(binary, launch, line -> line, file -> true);
+  }
+
+  /** Changes a command line. */
+  interface Flags {
+    List<String> of(List<String> usual) throws IOException;
+  }
+
+  /** The same with other flags, until it has written a wanted snapshot. */
+  void make(EtcdBinary binary, EtcdLaunch launch, Flags flags, Predicate<Path> wanted)
+      throws IOException, E2dException, InterruptedException {
+    Set<Path> before = snapshots(wanted);
+    EtcdSettings eager = withEagerSnapshots(programs.settingsForData(binary));
+    logs.begin();
+    Process process =
+        launcher.execute(
+            flags.of(programs.arguments(binary, eager, launch)),
+            settings.files().home(),
+            logs.current());
+    try {
+      programs.started(process.pid(), binary, eager);
+      StallDetector loading =
+          new StallDetector(
+              STALL, System::nanoTime, () -> ProcessWork.loaded(process.pid(), directory()));
+      while (snapshots(wanted).equals(before) && !loading.isStalled()) {
+        if (process.waitFor(LOOK.toNanos(), TimeUnit.NANOSECONDS)) {
+          throw new IOException("etcd has ended with exit code " + process.exitValue());
+        }
+      }
+      if (snapshots(wanted).equals(before)) {
+        throw new IOException(
+            "etcd wrote none, and made no progress for " + STALL.toSeconds() + " s");
+      }
+    } finally {
+      // It ends only after a snapshot that it has begun is complete.
+      ChildProcess.started(process, launch.name()).end(END_TIMEOUT, END_TIMEOUT);
+    }
+  }
+
+  /** The same settings, with a snapshot after each entry. */
+  private static EtcdSettings withEagerSnapshots(EtcdSettings usual) {
+    List<String> flags = new ArrayList<>(usual.flags());
+    flags.removeIf(flag -> flag.startsWith(COUNT));
+    flags.add(EAGER);
+    return usual.withFlags(flags);
+  }
+
+  private Set<Path> snapshots(Predicate<Path> wanted) throws IOException {
+    try (Stream<Path> files = Files.list(directory())) {
+      return files
+          .filter(file -> file.toString().endsWith(".snap"))
+          .filter(wanted)
+          .collect(Collectors.toSet());
+    }
+  }
+
+  private Path directory() {
+    return settings.files().member().resolve("snap");
+  }
+}

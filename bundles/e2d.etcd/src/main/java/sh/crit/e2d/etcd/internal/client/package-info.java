@@ -1,2 +1,0 @@
-/** The client of etcd clusters, in the types of our own API. */
-package sh.crit.e2d.etcd.internal.client;

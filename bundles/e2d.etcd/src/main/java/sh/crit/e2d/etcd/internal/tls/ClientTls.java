@@ -1,0 +1,151 @@
+package sh.crit.e2d.etcd.internal.tls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CRL;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.naming.NamingException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * TLS for clients, with the checks that etcd would make.
+ *
+ * @param pem the CA of the clients, and the certificate of the port
+ * @param flags etcd's further flags, {@code --name=value}
+ */
+public record ClientTls(PemFiles pem, List<String> flags) {
+
+  private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+  private static final String ANY_USAGE = "2.5.29.37.0";
+
+  public ClientTls {
+    flags = List.copyOf(flags);
+  }
+
+  /** Completes the handshake. */
+  public SSLSocket accept(Socket plain, SSLContext context) throws IOException {
+    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setNeedClientAuth(!pem.caCert().isEmpty());
+    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
+    parameters.setProtocols(protocols());
+    parameters.setCipherSuites(
+        Stream.of(parameters.getCipherSuites()).filter(this::isAllowed).toArray(String[]::new));
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  private String[] protocols() {
+    if (flag("tls-min-version").contains("TLS1.3")) {
+      return new String[] {"TLSv1.3"};
+    }
+    return flag("tls-max-version").contains("TLS1.2")
+        ? new String[] {"TLSv1.2"}
+        : new String[] {"TLSv1.3", "TLSv1.2"};
+  }
+
+  /**
+   * As in etcd, the list does not apply to the suites of TLS 1.3, and those with ChaCha20 may be
+   * named without their hash.
+   */
+  private boolean isAllowed(String suite) {
+    List<String> listed = flag("cipher-suites");
+    return listed.isEmpty()
+        || !suite.contains("_WITH_")
+        || listed.contains(suite)
+        || listed.contains(suite.replace("POLY1305_SHA256", "POLY1305"));
+  }
+
+  /** Nodes call with certificates for servers. Without those, the user agent must tell. */
+  public Predicate<String> nodeCheck(SSLSocket socket, Predicate<String> byAgent)
+      throws IOException, GeneralSecurityException {
+    if (pem.caCert().isEmpty()) {
+      return byAgent;
+    }
+    X509Certificate client = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+    List<String> usages = client.getExtendedKeyUsage();
+    boolean node =
+        (usages == null || usages.contains(SERVER_AUTH) || usages.contains(ANY_USAGE))
+            && namesAHost(client);
+    return agent -> node;
+  }
+
+  /** Helm can only make certificates that are also valid for servers, but they name no host. */
+  private static boolean namesAHost(X509Certificate client) throws GeneralSecurityException {
+    var names = client.getSubjectAlternativeNames();
+    return names != null && names.stream().anyMatch(name -> !name.get(1).equals("0.0.0.0"));
+  }
+
+  /** The common name of a client that is let in; empty if it needs no certificate. */
+  public String user(SSLSocket socket) throws IOException {
+    return pem.caCert().isEmpty()
+        ? ""
+        : user((X509Certificate) socket.getSession().getPeerCertificates()[0]);
+  }
+
+  /**
+   * Returns the user that etcd takes from a verified certificate.
+   *
+   * @throws IOException if the flags keep the certificate out
+   */
+  public String user(X509Certificate client) throws IOException {
+    try {
+      if (isRevoked(client) || !hasAllowedHost(client)) {
+        throw new SSLPeerUnverifiedException(client.getSubjectX500Principal() + " is not let in");
+      }
+      String name = "";
+      for (Rdn part : new LdapName(client.getSubjectX500Principal().getName()).getRdns()) {
+        var common = part.toAttributes().get("CN");
+        name = common != null && common.get() instanceof String text ? text : name;
+      }
+      return name;
+    } catch (GeneralSecurityException | NamingException e) {
+      throw new IOException("a client's certificate cannot be checked: " + e.getMessage(), e);
+    }
+  }
+
+  private boolean isRevoked(X509Certificate client) throws IOException, GeneralSecurityException {
+    for (String file : flag("client-crl-file")) {
+      try (InputStream in = Files.newInputStream(Path.of(file))) {
+        CRL list = CertificateFactory.getInstance("X.509").generateCRL(in);
+        if (list.isRevoked(client)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean hasAllowedHost(X509Certificate client) throws GeneralSecurityException {
+    List<String> allowed = flag("client-cert-allowed-hostname");
+    var names = client.getSubjectAlternativeNames();
+    return allowed.isEmpty()
+        || (names != null
+            && names.stream()
+                .map(name -> String.valueOf(name.get(1)))
+                .anyMatch(name -> allowed.stream().anyMatch(name::equalsIgnoreCase)));
+  }
+
+  private List<String> flag(String name) {
+    String prefix = "--" + name + "=";
+    return flags.stream()
+        .filter(flag -> flag.startsWith(prefix))
+        .flatMap(flag -> Stream.of(flag.substring(prefix.length()).split(",")))
+        .filter(value -> !value.isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,173 @@
+package sh.crit.e2d.itests.appliance;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.testkit.etcd.RealEtcd;
+
+/** Which bundles a node and a companion run, and how a node gets more of them. */
+@Tag("long")
+class ModesIT {
+  private static final String HOST = "127.0.0.1";
+  private static final String INSTALLED = "Installed";
+  private static final String ACTIVE = "Active";
+
+  @TempDir Path dir;
+  private Node node;
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void aNodeStartsBundlesWhenItNeedsThemAndKeepsItsEtcd() throws Exception {
+    long etcd = startNode();
+    for (String name : List.of("snapshot", "storage.file", "storage.s3", "discovery.file")) {
+      assertEquals(INSTALLED, bundles().get("e2d." + name), name);
+    }
+    assertAllProvidersAreActive();
+    node.ask("usage").orFail();
+    assertEquals(INSTALLED, bundles().get("e2d.snapshot"));
+    String file = dir.resolve("saved.db").toString();
+    node.etcdctl("snapshot", "save", file).orFail();
+    node.ask("usage", "--file", file).orFail();
+
+    Path peers = Files.writeString(dir.resolve("peers"), HOST + "\n");
+    Path backup = Files.createDirectory(dir.resolve("store")).resolve("etcd.snapshot");
+    node.configure(
+        "discovery: {type: file, matches: {path: %s}}%nsnapshot: {file: \"%s\"}"
+            .formatted(peers, backup.toUri()));
+    await("a backup").atMost(Node.PATIENCE).until(() -> Files.exists(backup));
+    await("an answer of the file")
+        .atMost(Node.PATIENCE)
+        .until(() -> node.ask("discover"), it -> it.exit() == 0 && it.out().contains("\"file\""));
+    assertEquals(ACTIVE, bundles().get("e2d.recoverybundle"));
+    assertEquals(INSTALLED, bundles().get("e2d.storage.s3"));
+
+    swapTheStoreToS3();
+    assertEquals(INSTALLED, bundles().get("e2d.discovery.dns"));
+    assertEquals(etcd, node.etcd().orElseThrow().pid());
+  }
+
+  @Test
+  void etcdServesWhileEachOfItsBundlesIsStoppedOrRefreshed() {
+    long etcd = startNode();
+    for (String part : List.of(".data", "", ".client", ".proxy", ".restore", ".supervisor")) {
+      String id =
+          rows().stream().filter(row -> row[3].equals("e2d.etcd" + part)).toList().get(0)[0];
+      shell("felix:stop " + id);
+      node.put("stopped", part + "!");
+      shell("felix:start " + id);
+      shell("felix:refresh " + id);
+      node.put("refreshed", part + "!");
+      await("all bundles to run again")
+          .atMost(Node.PATIENCE)
+          .until(() -> ACTIVE.equals(bundles().get("e2d.etcd.supervisor")));
+      node.awaitServing(1);
+    }
+    assertEquals(etcd, node.etcd().orElseThrow().pid());
+  }
+
+  @Test
+  void aCompanionHasNothingThatManagesAndStillAnswers() {
+    node = new Node(dir.resolve("companion"), HOST, new Ports(0, 0, 0), "");
+    try (RealEtcd etcd = new RealEtcd("plain", dir, "http").foundAlone().awaitServing()) {
+      node.asCompanion(
+          "companion: {endpoints: [%s]}%nsnapshot: {file: \"%s\"}"
+              .formatted(etcd.clientUrl, dir.resolve("etcd.snapshot").toUri()));
+      node.run();
+      node.awaitFirstBackup();
+
+      Map<String, String> bundles = bundles();
+      for (String name : List.of("gossip", "standby", "etcd.supervisor", "discovery.static")) {
+        assertFalse(bundles.containsKey("e2d." + name), name);
+      }
+      assertTrue(node.ask("plan").orFail().contains("this node is a companion"));
+      assertEquals("[]", node.ask("explain").orFail().strip());
+      for (String command : List.of("pause", "takeover", "discover", "doctor")) {
+        Commands.Result refused = node.ask(command);
+        assertEquals(1, refused.exit(), command);
+        assertTrue((refused.out() + refused.err()).contains("this node is a companion"), command);
+      }
+    }
+  }
+
+  private long startNode() {
+    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "");
+    node.environment(
+        Map.of(
+            "AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret", "AWS_REGION", "local"));
+    node.run();
+    node.awaitServing(1);
+    await("the last bundle").atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
+    return node.etcd().orElseThrow().pid();
+  }
+
+  private void assertAllProvidersAreActive() {
+    String listed = node.ask("plugins").orFail();
+    assertTrue(listed.contains("storage s3") && listed.contains("discovery dns/a"), listed);
+    for (JsonElement each : JsonParser.parseString(listed).getAsJsonArray()) {
+      assertEquals("active", each.getAsJsonObject().get("state").getAsString(), listed);
+    }
+  }
+
+  private void swapTheStoreToS3() throws IOException {
+    AtomicBoolean asked = new AtomicBoolean();
+    HttpServer s3 = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+    s3.createContext(
+        "/",
+        exchange -> {
+          asked.set(true);
+          exchange.sendResponseHeaders(403, -1);
+          exchange.close();
+        });
+    s3.start();
+    try {
+      node.configure(
+          "snapshot: {file: \"s3://bucket/etcd\", s3: {endpoint: \"http://%s:%d\"}}"
+              .formatted(HOST, s3.getAddress().getPort()));
+      await("a request to S3").atMost(Node.PATIENCE).untilTrue(asked);
+    } finally {
+      s3.stop(0);
+    }
+  }
+
+  /** The state of each installed bundle, by its name. */
+  private Map<String, String> bundles() {
+    Map<String, String> states = new TreeMap<>();
+    rows().forEach(row -> states.put(row[3], row[1]));
+    return states;
+  }
+
+  /** The ID, state, level and name of each bundle. */
+  private List<String[]> rows() {
+    return shell("felix:lb -s")
+        .lines()
+        .map(line -> line.strip().split("[| ]+", -1))
+        .filter(row -> row.length > 3)
+        .toList();
+  }
+
+  private String shell(String line) {
+    return Commands.run(List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
+        .orFail();
+  }
+}
