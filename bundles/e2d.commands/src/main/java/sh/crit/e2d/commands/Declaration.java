@@ -110,18 +110,7 @@ public record Declaration(Map<String, List<String>> attributes) {
 
   /** Whether its name can be typed as one or two words. */
   public boolean isWellNamed() {
-    String[] words = name().split(" ", -1);
-    for (String word : words) {
-      for (char c : word.toCharArray()) {
-        if (c != '-' && (c < 'a' || c > 'z') && (c < '0' || c > '9')) {
-          return false;
-        }
-      }
-      if (word.isEmpty() || word.startsWith("-")) {
-        return false;
-      }
-    }
-    return words.length <= 2;
+    return name().matches("[a-z0-9][a-z0-9-]*( [a-z0-9][a-z0-9-]*)?");
   }
 
   public String firstWord() {
