@@ -37,15 +37,17 @@ import sh.crit.e2d.testkit.osgi.CommandHeaders;
 @Timeout(60)
 class MachineDoctorTest {
   @TempDir Path dir;
+  @TempDir Path home;
   private final List<Integer> gossip =
       List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
 
   private record Printed(int exit, String out, String err) {}
 
   @BeforeEach
-  void keepLogging() {
+  void prepare() {
     // The program switches logging off unless it has been set up, also for the tests that follow.
     LoggerFactory.getILoggerFactory();
+    CommandHeaders.install(home);
   }
 
   private Printed doctor(int node, String... flags) {
@@ -62,7 +64,7 @@ class MachineDoctorTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(CommandHeaders.install(dir)),
+            new ApplianceLayout(home),
             dir,
             Map.of(),
             new ByteArrayInputStream(yaml.getBytes(UTF_8)),
