@@ -65,16 +65,16 @@ class ProtocolTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LIMIT,999999,true",
-    "LIMIT,0,false",
-    "LIMIT,1000000,false",
-    "OUTPUT,yaml,false",
-    "CONFIG,-,true",
-    "CONFIRM,-o,false",
-    "CONFIRM,' ',false",
-    "KEYS,rsa,true"
+    "--limit N,999999,true",
+    "--limit N,0,false",
+    "--limit N,1000000,false",
+    "--output text|json,yaml,false",
+    "--config FILE,-,true",
+    "--confirm PLAN,-o,false",
+    "--confirm PLAN,' ',false",
+    "--keys ecdsa|rsa,rsa,true"
   })
-  void valuesOfFlags(Flag flag, String value, boolean accepted) {
-    assertEquals(accepted, flag.accepts(value));
+  void valuesOfFlags(String flag, String value, boolean accepted) {
+    assertEquals(accepted, Flag.of(flag).accepts(value));
   }
 }

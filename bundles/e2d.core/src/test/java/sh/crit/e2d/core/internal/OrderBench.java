@@ -71,6 +71,7 @@ public final class OrderBench {
   public String backupUrl = "";
   public boolean defragmenting = true;
   public List<CertificateView> certificates = List.of();
+  public List<String> warnings = List.of();
 
   /** The scheme of the node's URLs. The cluster may use another. */
   public String scheme = "http:";
@@ -239,7 +240,7 @@ public final class OrderBench {
         engine,
         orders,
         List::of,
-        List::of,
+        () -> warnings,
         () -> nobody,
         Optional::empty,
         () -> certificates,

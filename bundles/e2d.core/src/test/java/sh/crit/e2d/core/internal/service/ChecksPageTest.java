@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /** The manual lists all health checks, in their order. */
 class ChecksPageTest {
@@ -23,6 +24,7 @@ class ChecksPageTest {
     bench.certificates =
         List.of(
             new CertificateView("ca", "/ca.crt", "CN=ca", "2030-01-01T00:00:00Z", "", "", true));
+    bench.warnings = List.of(EffectiveConfiguration.UNSAVED + "snapshot.file");
     String page = Files.readString(Path.of("../../docs/reference/metrics.md"));
 
     String checks = page.substring(page.indexOf("\n## Checks"), page.indexOf("\n## Metrics"));

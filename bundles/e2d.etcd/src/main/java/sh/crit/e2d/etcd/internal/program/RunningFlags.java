@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.files.NodeFiles;
 
 /**
- * Tells the other bundles for etcd which {@code etcd.flags} are in force, because these
- * may not be the configured ones. It reads no disk, which could hang.
+ * Tells the other bundles for etcd which {@code etcd.flags} are in force, because these may not be
+ * the configured ones. It reads no disk, which could hang.
  */
 public final class RunningFlags {
   private static final Map<NodeFiles, List<String>> OF_NODE = new ConcurrentHashMap<>();
