@@ -15,6 +15,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.Spelling;
+import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.schema.MetatypeReader;
@@ -65,8 +66,13 @@ public final class PluginSettings {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Whether a value must not be shown. One that nobody declares may be a secret too. */
-  public boolean isSecret(String name) {
+  /** Whether a value must not be shown, be it one of a plugin or of e2d. */
+  public boolean isSecret(SettingChange of) {
+    return of.key().equals(Keys.PLUGIN_SETTINGS) ? isSecret(of.entry()) : of.key().hidden();
+  }
+
+  /** One that nobody declares may be a secret too. */
+  private boolean isSecret(String name) {
     return find(name).map(PluginSetting::isSecret).orElse(true);
   }
 

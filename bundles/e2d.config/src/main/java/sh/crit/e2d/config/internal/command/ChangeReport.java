@@ -37,7 +37,8 @@ record ChangeReport(String file, boolean written, List<Result> changes, List<Str
    */
   record Result(String key, String value, String effect, boolean sameOnAllNodes) {
     boolean isNewStore() {
-      return key.equals(Keys.SNAPSHOT_FILE.fullName()) && !value.isEmpty() && effect.equals("now");
+      boolean url = key.equals(Keys.SNAPSHOT_FILE.fullName()) && !value.isEmpty();
+      return (url || key.equals(Keys.S3_ENDPOINT.fullName())) && effect.equals("now");
     }
   }
 
@@ -59,9 +60,11 @@ record ChangeReport(String file, boolean written, List<Result> changes, List<Str
     if (changes.stream().anyMatch(Result::isNewStore)) {
       page.line(
           TextStyle.PLAIN,
-          "A restore now looks only in that store; "
+          "A restore now looks only in the new store; "
               + screen.caller()
-              + "snapshot status shows when it has a backup.");
+              + "snapshot status shows whether it has a backup, and "
+              + screen.caller()
+              + "snapshot makes one.");
     }
     return page.list("Warnings", TextStyle.WARN, warnings).text();
   }

@@ -29,8 +29,9 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
    * The value of a key.
    *
    * @param atRestart the value that a restart would use
+   * @param secret whether its values are not shown. The history of the shell relies on this
    */
-  record Row(String key, String value, String origin, String atRestart) {
+  record Row(String key, String value, String origin, String atRestart, boolean secret) {
     boolean waits() {
       return !value.equals(atRestart);
     }
@@ -47,7 +48,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     }
     Proxies.ofEnvironment()
         .shown()
-        .forEach((name, value) -> rows.add(new Row(name, value, "environment", value)));
+        .forEach((name, value) -> rows.add(new Row(name, value, "environment", value, false)));
     return rows;
   }
 
@@ -73,7 +74,8 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
         of.valueIn(state.inForce().configuration())
             .equals(of.valueIn(state.atRestart().configuration()));
     boolean unseen = !same && later.equals(Setting.NOT_SHOWN) && now.value().equals(later);
-    return new Row(now.key(), now.value(), now.origin(), unseen ? "(another, not shown)" : later);
+    String atRestart = unseen ? "(another, not shown)" : later;
+    return new Row(now.key(), now.value(), now.origin(), atRestart, plugins.isSecret(of));
   }
 
   private Setting setting(LoadResult.Loaded loaded, SettingChange of) {
@@ -91,7 +93,7 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
                         .filter(any -> ofPlugin)
                         .flatMap(PluginSetting::fallback))
             .filter(text -> !text.isEmpty())
-            .map(text -> ofPlugin && plugins.isSecret(of.entry()) ? Setting.NOT_SHOWN : text);
+            .map(text -> plugins.isSecret(of) ? Setting.NOT_SHOWN : text);
     ValueOrigin origin =
         loaded.given().get(of.key()) instanceof GivenValue.Pairs pairs
             ? pairs.pairs().stream()

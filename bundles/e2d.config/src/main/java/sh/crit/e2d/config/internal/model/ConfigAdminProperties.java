@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
@@ -43,10 +42,6 @@ public final class ConfigAdminProperties {
    */
   private static final Set<Pid> OF_OWN_ETCD =
       Set.of(Pid.CORE, Pid.GOSSIP, Pid.STATIC_DISCOVERY, Pid.VITALS, Pid.DB, Pid.RECOVERY);
-
-  /** The names of the PIDs that a configuration may lack. */
-  public static final Set<String> OPTIONAL =
-      NEEDS.keySet().stream().map(Pid::id).collect(Collectors.toUnmodifiableSet());
 
   private final Map<String, Map<String, Object>> all = new LinkedHashMap<>();
 

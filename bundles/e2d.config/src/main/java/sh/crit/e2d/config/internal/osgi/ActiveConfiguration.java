@@ -28,6 +28,7 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
+import sh.crit.e2d.config.internal.schema.Pid;
 
 /**
  * Decides which configuration is in force, from the file and the direct changes in Config Admin,
@@ -80,7 +81,7 @@ final class ActiveConfiguration {
     this.loader = loader;
     try {
       inForce = successor.find(loader).orElse(null);
-      direct = inForce == null ? direct : successor.directChanges();
+      note(inForce == null ? DirectChanges.NONE : successor.directChanges());
     } catch (IOException | E2dException e) {
       throw new IllegalStateException("cannot read the active configuration from Config Admin", e);
     }
@@ -170,9 +171,19 @@ final class ActiveConfiguration {
     tell(Notices.rejected(problems, inForce != null), Level.ERROR);
   }
 
-  /** Accepts what somebody has written to a PID, or writes the former values back. */
-  void review(String pid) throws IOException {
+  /**
+   * Accepts what somebody has written to a PID, or writes the former values back.
+   *
+   * @param factoryPid null for an ordinary configuration
+   */
+  void review(String pid, String factoryPid) throws IOException {
     if (inForce == null) {
+      return;
+    }
+    String base = (factoryPid == null ? pid : factoryPid).split("\\|", 2)[0];
+    if (!base.equals(pid) && Pid.of(base).isPresent() && writer.delete(pid)) {
+      // Components would use it instead of the checked one, or beside it.
+      takeBack(pid, "e2d takes neither targeted nor factory configurations");
       return;
     }
     try {
@@ -183,6 +194,11 @@ final class ActiveConfiguration {
     } catch (IllegalArgumentException e) {
       takeBack(pid, e.getMessage());
     }
+    republish();
+  }
+
+  /** Makes Config Admin hold the configuration in force, and nothing else. */
+  void republish() throws IOException {
     publish(inForce);
   }
 
@@ -297,8 +313,9 @@ final class ActiveConfiguration {
 
   private Set<String> publish(Configuration configuration) throws IOException {
     Set<String> written = writer.writePlugins(configuration, declared::get);
-    written.addAll(
-        writer.write(ConfigAdminProperties.of(configuration), ConfigAdminProperties.OPTIONAL));
+    // The mere presence of a configuration starts components, such as those of a companion.
+    List<String> own = Stream.of(Pid.values()).map(Pid::id).toList();
+    written.addAll(writer.write(ConfigAdminProperties.of(configuration), own));
     return written;
   }
 
@@ -308,15 +325,9 @@ final class ActiveConfiguration {
       LOG.info("the file decides {} again, instead of Config Admin", ended);
     }
     direct = now;
-    Optional<String> warning = now.warning(this::isSecret);
+    Optional<String> warning = now.warning(change -> declared.get().isSecret(change));
     warning.filter(any -> !warning.equals(unsaved)).ifPresent(line -> LOG.warn("{}", line));
     unsaved = warning;
-  }
-
-  private boolean isSecret(SettingChange change) {
-    return change.key().equals(Keys.PLUGIN_SETTINGS)
-        ? declared.get().isSecret(change.entry())
-        : change.key().hidden();
   }
 
   /** Returns a latch that opens when the bundles have got all that was published so far. */

@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.osgi;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Dictionary;
 import java.util.Enumeration;
 import java.util.List;
@@ -44,11 +45,11 @@ final class ConfigAdminWriter {
    * @return the PIDs that were written or deleted
    * @throws IOException if Config Admin cannot store them
    */
-  Set<String> write(Map<String, Map<String, Object>> wanted, Set<String> optional)
+  Set<String> write(Map<String, Map<String, Object>> wanted, Collection<String> optional)
       throws IOException {
     Set<String> written = new TreeSet<>();
     for (String pid : optional) {
-      if (!wanted.containsKey(pid) && deleted(pid)) {
+      if (!wanted.containsKey(pid) && delete(pid)) {
         written.add(pid);
       }
     }
@@ -102,10 +103,9 @@ final class ConfigAdminWriter {
   List<SettingChange> changes(
       String pid, sh.crit.e2d.config.Configuration inForce, Supplier<PluginSettings> declared)
       throws IOException {
-    for (Pid own : Pid.values()) {
-      if (own.id().equals(pid)) {
-        return PropertyChanges.of(own, read(pid), inForce);
-      }
+    Optional<Pid> own = Pid.of(pid);
+    if (own.isPresent()) {
+      return PropertyChanges.of(own.get(), read(pid), inForce);
     }
     PluginSettings plugins = declared.get();
     Map<String, Object> expected = plugins.properties(inForce).getOrDefault(pid, Map.of());
@@ -141,10 +141,12 @@ final class ConfigAdminWriter {
     }
   }
 
-  private boolean deleted(String pid) throws IOException {
-    Configuration configuration = admin.getConfiguration(pid, "?");
-    boolean there = configuration.getProperties() != null;
-    configuration.delete();
+  /** Leaves one without properties alone, because somebody may be about to fill it. */
+  boolean delete(String pid) throws IOException {
+    boolean there = read(pid).isPresent();
+    if (there) {
+      admin.getConfiguration(pid, "?").delete();
+    }
     return there;
   }
 

@@ -25,7 +25,8 @@ final class ConfigFilePoller {
   private final Path file;
   private final Runnable changed;
 
-  private byte[] told;
+  private volatile byte[] told;
+  private volatile boolean again;
   private byte[] last;
   private volatile Optional<String> problem = Optional.empty();
 
@@ -44,12 +45,26 @@ final class ConfigFilePoller {
     return problem;
   }
 
+  /** Whether the file has lost its content at this moment. Any thread. */
+  boolean isGone() {
+    return told.length > 0 && file.toFile().length() == 0;
+  }
+
+  /**
+   * Reports the next settled content even if it is the one that was reported last, because somebody
+   * has applied another one since. Any thread.
+   */
+  void reportAgain() {
+    again = true;
+  }
+
   /** Checks the file once. */
   void poll() {
     byte[] now = read();
     boolean settled = Arrays.equals(now, last);
     last = now;
-    if (now.length > 0 && settled && !Arrays.equals(now, told)) {
+    if (now.length > 0 && settled && (again || !Arrays.equals(now, told))) {
+      again = false;
       told = now;
       changed.run();
     }

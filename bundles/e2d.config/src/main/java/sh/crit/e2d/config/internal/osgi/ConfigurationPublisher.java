@@ -50,8 +50,8 @@ import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
  * Publishes the configuration to Config Admin and follows the file while the node runs. Activation
  * overwrites everything that Config Admin has stored in an earlier run, before it returns.
  *
- * <p>It also reviews what others write to Config Admin, on their thread and so before any component
- * sees it.
+ * <p>It also reviews what others write to Config Admin, on their thread and so before Config Admin
+ * announces it to any component.
  *
  * <p>Warns as long as the file and the active configuration differ.
  */
@@ -121,7 +121,18 @@ public final class ConfigurationPublisher
   /** A loader keeps what it has found out about this machine, so a new one is needed. */
   private synchronized void readdress() {
     active.use(loader());
-    reload();
+    recheck();
+  }
+
+  /**
+   * Reads the file for another reason than a change of it. An emptied file must not bring the
+   * defaults into force, and the watch corrects a half-written one.
+   */
+  private void recheck() {
+    if (watch.filter(ConfigFilePoller::isGone).isEmpty()) {
+      reload();
+    }
+    watch.ifPresent(ConfigFilePoller::reportAgain);
   }
 
   /** A plugin gets its settings before it starts, so that it never runs with its defaults. */
@@ -129,8 +140,18 @@ public final class ConfigurationPublisher
     if ((event.getType() & MAY_DECLARE) != 0 && DeclaredSettings.mayDeclare(event.getBundle())) {
       declared.forget();
       if (active.inForce().filter(all -> !all.get(Keys.PLUGIN_SETTINGS).isEmpty()).isPresent()) {
-        reload();
+        recheck();
+        republish();
       }
+    }
+  }
+
+  /** The settings in force also reach a new plugin while the file has a mistake or is gone. */
+  private synchronized void republish() {
+    try {
+      active.republish();
+    } catch (IOException e) {
+      LOG.error("cannot give the plugins their settings", e);
     }
   }
 
@@ -141,7 +162,7 @@ public final class ConfigurationPublisher
     }
     synchronized (this) {
       try {
-        active.review(event.getPid());
+        active.review(event.getPid(), event.getFactoryPid());
       } catch (IOException e) {
         LOG.error("cannot check the change of {} in Config Admin", event.getPid(), e);
       }
@@ -151,7 +172,7 @@ public final class ConfigurationPublisher
   /** A rejected configuration may refer to a plugin that was missing. */
   private void changed(BundleEvent event) {
     if (rejected && (event.getType() & MAY_PROVIDE) != 0) {
-      reload();
+      recheck();
     }
   }
 
@@ -236,6 +257,7 @@ public final class ConfigurationPublisher
       CountDownLatch delivered;
       synchronized (this) {
         reload(changes);
+        watch.ifPresent(ConfigFilePoller::reportAgain);
         if (!active.problems().isEmpty()) {
           throw refusal();
         }
@@ -272,7 +294,7 @@ public final class ConfigurationPublisher
       Configuration inForce = active.inForce().orElseThrow();
       manifest =
           CompanionDefaults.manifest(inForce.get(Keys.COMPANION_OF))
-              .map(file -> new ConfigFilePoller(file, this::reload));
+              .map(file -> new ConfigFilePoller(file, this::recheck));
       address.follow(active.applied().orElseThrow().isHostDetected() ? inForce.host() : null);
     }
   }

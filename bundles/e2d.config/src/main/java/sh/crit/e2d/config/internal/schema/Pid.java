@@ -1,5 +1,8 @@
 package sh.crit.e2d.config.internal.schema;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** The configurations in Config Admin, in the order of publication. Core needs the others first. */
 public enum Pid {
   CERTIFICATES("sh.crit.e2d.certificates"),
@@ -26,5 +29,10 @@ public enum Pid {
 
   public String id() {
     return id;
+  }
+
+  /** Empty for the PID of somebody else. */
+  public static Optional<Pid> of(String id) {
+    return Stream.of(values()).filter(pid -> pid.id.equals(id)).findFirst();
   }
 }

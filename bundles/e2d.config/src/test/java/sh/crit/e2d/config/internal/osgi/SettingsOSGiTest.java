@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
 import sh.crit.e2d.api.error.E2dException;
@@ -111,8 +113,17 @@ class SettingsOSGiTest extends PublisherFixture {
   }
 
   @Test
+  void anotherEndpointIsAnotherStore() throws Exception {
+    start(FORMER);
+
+    String answer = run("set snapshot.s3.endpoint https://127.0.0.1:9000");
+
+    assertTrue(answer.contains("A restore now looks only in the new store"), answer);
+  }
+
+  @Test
   void aWrongValueChangesNothing() throws Exception {
-    start("cluster: {size: 3}\ndiscovery: {initialPeers: [a]}\nhost: 10.0.0.1\n");
+    start("cluster: {size: 3, healing: manual}\ndiscovery: {initialPeers: [a]}\nhost: 10.0.0.1\n");
 
     assertRefused(
         "set zone a snapshot.interval 5",
@@ -188,7 +199,7 @@ class SettingsOSGiTest extends PublisherFixture {
     "snapshot, intervalMillis, 5m, 5m is not a number of milliseconds",
     "snapshot, intervalMilis, 5, is not one of its properties",
     "snapshot, compression, rar, is not a compression",
-    "core, requiredClusterSize, 2, requiredClusterSize",
+    "core, requiredClusterSize, 2, cluster.size: 2 is not a size",
     "core, name, other, name changes only at a restart",
     "gossip, bindPort, 1, follows from other settings"
   })
@@ -252,6 +263,57 @@ class SettingsOSGiTest extends PublisherFixture {
     assertNull(property("consul", "port"));
     assertEquals("kept", property("consul", "own"));
     assertEquals("kept", property("another", "own"));
+  }
+
+  @Test
+  void noConfigurationGetsPastTheCheck() throws Exception {
+    start(FORMER);
+
+    put(SNAPSHOT + "|e2d.snapshot", "url", "s3://b/other");
+    assertTrue(publisher.warnings().get(0).contains("neither targeted nor factory"));
+    admin
+        .createFactoryConfiguration(SNAPSHOT, "?")
+        .update(FrameworkUtil.asDictionary(Map.of("url", "s3://b/other")));
+    put("sh.crit.e2d.companion", "url", "s3://b/other");
+
+    assertNull(admin.listConfigurations("(url=s3://b/other)"));
+    assertEquals("s3://b/former", property(SNAPSHOT, "url"));
+  }
+
+  @Test
+  void aConfigurationThatIsAboutToBeFilledIsNotDeleted() throws Exception {
+    start("name: one\n");
+    Configuration fresh = admin.getConfiguration(SNAPSHOT, "?");
+
+    put("another", "own", "kept");
+    fresh.update(FrameworkUtil.asDictionary(Map.of("url", "s3://b/e")));
+
+    assertEquals("s3://b/e", property(CORE, "backupUrl"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "nonsense: ["})
+  void aPluginThatArrivesWhileTheFileIsUnusableGetsTheSettingsInForce(String content)
+      throws Exception {
+    start(FORMER + "plugins: {settings: {consul: {port: 80}}}\n");
+    Files.writeString(file, content);
+
+    installPlugin();
+
+    assertEquals(80, property("consul", "port"));
+    assertEquals("s3://b/former", property(SNAPSHOT, "url"));
+  }
+
+  @Test
+  void aFileThatIsPutBackRightAfterSetIsInForceAgain() throws Exception {
+    Files.writeString(file, FORMER);
+    publisher =
+        new ConfigurationPublisher(framework.context(), admin, Map.of(), Duration.ofSeconds(2));
+
+    run("set snapshot.file s3://b/other");
+    Files.writeString(file, FORMER);
+
+    await().atMost(PATIENCE).until(() -> "s3://b/former".equals(property(SNAPSHOT, "url")));
   }
 
   @Test
