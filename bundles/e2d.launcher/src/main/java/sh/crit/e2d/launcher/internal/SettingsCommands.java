@@ -77,8 +77,10 @@ record SettingsCommands(ProgramContext context) implements ProgramCommand {
       int code =
           new ControlClient(files.get(), timeout, context.around().screen(), call.editor())
               .call(words, call.json(), context.around().out(), errors);
-      if (code == ErrorCode.NOT_RUNNING.exitCode()
-          || (code != 0 && call.name().equals("config show"))) {
+      if (code == ErrorCode.NOT_RUNNING.exitCode()) {
+        return OptionalInt.empty();
+      } else if (code != 0 && call.name().equals("config show")) {
+        context.warn("only the file is shown, because the node cannot tell what is in force");
         return OptionalInt.empty();
       }
       context.around().err().writeBytes(errors.toByteArray());

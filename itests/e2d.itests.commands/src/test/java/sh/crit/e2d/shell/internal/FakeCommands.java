@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.commands.CommandCatalog;
@@ -19,6 +20,8 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
+import sh.crit.e2d.shell.internal.control.ControlServer;
+import sh.crit.e2d.shell.internal.control.Limits;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
@@ -39,6 +42,11 @@ public final class FakeCommands implements CommandSource {
 
   public void remove(Class<?> type) {
     services.remove(type);
+  }
+
+  /** Answers the command line, but no shell, on the control socket. */
+  public ControlServer serve(NodeFiles files) throws E2dException {
+    return ControlServer.open(files, new RequestHandlers(files, this, null), Limits.DEFAULT);
   }
 
   /** Parses and runs a command. */
