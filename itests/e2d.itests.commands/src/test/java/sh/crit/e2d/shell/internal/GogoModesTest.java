@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.config.internal.command.Settings;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.shell.internal.control.Client;
 import sh.crit.e2d.shell.internal.control.ControlServer;
@@ -409,6 +411,40 @@ class GogoModesTest {
       client.keys("exit\r");
       assertEquals(0, exit.get(30, TimeUnit.SECONDS));
     }
+  }
+
+  @Test
+  void historyKeepsOnlySettingsThatAreKnownAndNotSecret() throws Exception {
+    ref.add(Settings.class, new DefaultSettings());
+    List<String> kept =
+        List.of("e2d:config set zone a name 'b c'", "config get etcd.password", "log set debug");
+    List<String> dropped =
+        List.of(
+            "config set etcd.pwd hush",
+            "config set zone a alerts.webhook hush",
+            "config set zone alerts.webhook hush",
+            "config set zone a; config set alerts.webhook hush",
+            "config set plugins.settings.consul.key hush",
+            "config set discovery.matches.token hush",
+            "config ste alerts.webhook hush",
+            "confg set alerts.webhook hush",
+            "$p put .key hush");
+    try (Client client = shell()) {
+      CompletableFuture<Integer> exit = watch(client);
+      for (String line : Stream.concat(dropped.stream(), kept.stream()).toList()) {
+        awaitShown(PROMPT);
+        client.keys(line + "\r");
+        awaitShown("\n");
+      }
+      awaitShown(PROMPT);
+      client.keys("\u0004");
+      assertEquals(0, exit.get(30, TimeUnit.SECONDS));
+    }
+    assertEquals(
+        kept,
+        Files.readAllLines(files.home().resolve("shell_history")).stream()
+            .map(line -> line.split(":", 2)[1])
+            .toList());
   }
 
   @Test

@@ -8,17 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.command.Job;
 import org.jline.reader.LineReader;
+import org.jline.reader.impl.LineReaderImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -39,16 +37,6 @@ public final class ShellConversation implements Conversation {
    * Replaces Gogo's own start-up script, which makes every method of java.lang.System a command.
    */
   private static final String PROFILE = "e2d_profile";
-
-  /**
-   * The lines that the history leaves out, as JLine's patterns. They cannot ignore case, so each
-   * word lacks its first letter, and is also there in capitals.
-   */
-  private static final String MAY_HOLD_SECRET =
-      Stream.of("assw", "asword", "ecret", "oken", "ebhook", "lert*ommand", "lugins*ettings")
-          .flatMap(word -> Stream.of(word, word.toUpperCase(Locale.ROOT)))
-          .flatMap(word -> Stream.of("*set *" + word + "*", "*put *" + word + "*"))
-          .collect(Collectors.joining(":"));
 
   private static final int MAX_LINES = 1_000;
   private static final Set<PosixFilePermission> OWNER_ONLY =
@@ -119,7 +107,15 @@ public final class ShellConversation implements Conversation {
 
   private void prepare(CommandSession opened, PromptText prompt) {
     opened.put(Shell.VAR_TERMINAL, terminal);
-    opened.put("#" + Shell.VAR_PROMPT, (Function) (s, arguments) -> prompt.next());
+    ShellHistory history = new ShellHistory(commands);
+    opened.put(
+        "#" + Shell.VAR_PROMPT,
+        (Function)
+            (s, arguments) -> {
+              // Gogo makes the reader itself, and asks for the prompt before it reads a line.
+              ((LineReaderImpl) s.get(Shell.VAR_READER)).setHistory(history);
+              return prompt.next();
+            });
     opened.put(GogoCommands.EDITOR, editor);
     keepHistory(opened);
     Completions.install(opened, commands);
@@ -127,7 +123,6 @@ public final class ShellConversation implements Conversation {
 
   /** Keeps the history in a file that only its owner can read, or in memory if that fails. */
   private void keepHistory(CommandSession session) {
-    session.put(LineReader.HISTORY_IGNORE, MAY_HOLD_SECRET);
     session.put(LineReader.HISTORY_SIZE, MAX_LINES);
     session.put(LineReader.HISTORY_FILE_SIZE, MAX_LINES);
     Path path = files.home().resolve("shell_history");
