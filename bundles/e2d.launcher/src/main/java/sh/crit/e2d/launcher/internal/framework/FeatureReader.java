@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import org.osgi.service.feature.Feature;
 import org.osgi.service.feature.FeatureBundle;
 import org.osgi.service.feature.FeatureConfiguration;
@@ -39,6 +40,15 @@ public final class FeatureReader {
   private static final String WITHOUT_PLUGINS = "without-plugins";
   private static final String UNLESS_BACKUPS = "unless-backups-needed";
   private static final String UNLESS_DISCOVERY = "unless-discovery-";
+
+  /**
+   * Earlier releases had these files in features/, where they stay if an archive is unpacked over
+   * the installation. They would bring a node's bundles into every mode.
+   */
+  private static final Set<String> FORMER =
+      Set.of("core", "db", "discovery", "recovery", "report", "vitals", "web");
+
+  private static final String OWN = "sh.crit.e2d:e2d.feature.";
 
   private final FeatureService service;
   private final ApplianceLayout layout;
@@ -89,6 +99,9 @@ public final class FeatureReader {
     files.add(layout.feature(mode));
     for (Path file : files) {
       Feature feature = parse(file);
+      if (isFormer(feature)) {
+        continue;
+      }
       for (FeatureBundle bundle : feature.getBundles()) {
         BundleEntry entry = entry(file, bundle);
         bundles.putIfAbsent(entry.name(), entry);
@@ -100,6 +113,11 @@ public final class FeatureReader {
     List<BundleEntry> ordered = new ArrayList<>(bundles.values());
     ordered.sort(Comparator.comparingInt(BundleEntry::startOrder));
     return new Assembly(ordered, configurations, plugins);
+  }
+
+  private static boolean isFormer(Feature feature) {
+    String id = feature.getID().getGroupId() + ":" + feature.getID().getArtifactId();
+    return id.startsWith(OWN) && FORMER.contains(id.substring(OWN.length()));
   }
 
   private Feature parse(Path file) throws E2dException {

@@ -46,6 +46,22 @@ class FeatureReaderTest {
   }
 
   @Test
+  void ignoresTheFeaturesThatAnEarlierReleaseHasLeft() throws Exception {
+    Files.createFile(layout.bundle("core", "1"));
+    Files.writeString(
+        layout.features().resolve("core.json"),
+        """
+        {"feature-resource-version": "1.0", "id": "sh.crit.e2d:e2d.feature.core:0.1.0-SNAPSHOT",
+         "bundles": [{"id": "g:core:1"}, {"id": "g:gone:1"}]}
+        """);
+    feature("web.json", "{'id':'g:added:1'}");
+    FeatureReader reader = new FeatureReader(layout, true, false, "static");
+    for (Mode mode : Mode.values()) {
+      assertEquals(List.of("added"), names(reader.read(mode)));
+    }
+  }
+
+  @Test
   void readsTheNeedsOfABundleOnDemand() throws Exception {
     feature("a.json", "{'id':'g:s3:1','on-demand':'storage:s3, pid:a.b'}, {'id':'g:always:1'}");
     assertEquals(List.of("storage:s3", "pid:a.b"), read().bundles().get(0).onDemand());
