@@ -57,16 +57,16 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   private final List<AvailablePlugin> plugins;
   private final Map<AvailablePlugin, Bundle> loaded = new ConcurrentHashMap<>();
   private final List<OnDemandBundle> bundles = new CopyOnWriteArrayList<>();
+  private final String firstType;
   private ServiceRegistration<StorageProvider> storage;
-  private volatile String discoveryType;
   private volatile BundleContext context;
 
   /**
-   * @param discoveryType the configuration's {@code discovery.type} at the start
+   * @param discoveryType counts while Config Admin has no {@code discovery.type}
    */
   public PluginLoader(List<AvailablePlugin> plugins, String discoveryType) {
     this.plugins = List.copyOf(plugins);
-    this.discoveryType = discoveryType;
+    this.firstType = discoveryType;
   }
 
   /** The framework properties by which a change of the configuration is checked. */
@@ -143,8 +143,17 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   }
 
   private boolean isConfigured(OnDemandBundle bundle) {
-    return bundle.needs("discovery:").contains(discoveryType.split("/", 2)[0])
+    return bundle.needs("discovery:").stream()
+            .anyMatch(name -> (discoveryType() + "/").startsWith(name + "/"))
         || bundle.needs("pid:").stream().anyMatch(pid -> configuration(pid).isPresent());
+  }
+
+  /** The file may have changed between the launcher's reading of it and its publication. */
+  private String discoveryType() {
+    return configuration(CORE)
+        .map(now -> now.get("discoveryType"))
+        .map(String::valueOf)
+        .orElse(firstType);
   }
 
   private Optional<Dictionary<String, Object>> configuration(String pid) {
@@ -169,8 +178,6 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     }
     boolean core = CORE.equals(event.getPid());
     if (core) {
-      configuration(CORE)
-          .ifPresent(now -> discoveryType = String.valueOf(now.get("discoveryType")));
       loadDiscovery();
     }
     for (OnDemandBundle bundle : bundles) {
@@ -185,7 +192,7 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
   }
 
   private void loadDiscovery() {
-    String type = discoveryType;
+    String type = discoveryType();
     Optional<AvailablePlugin> plugin =
         needed(
             BundleOffers.DISCOVERY_TYPES,

@@ -114,6 +114,15 @@ class PluginLoaderOSGiTest {
   }
 
   @Test
+  void aTypeThatHasChangedSinceTheLauncherReadItCounts() throws Exception {
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), "static");
+    framework.start(directory.resolve("cache"), configAdmin());
+    framework.configure("sh.crit.e2d.core", Map.of("discoveryType", "cloud/tags"));
+    loader.attach(framework.context());
+    assertTrue(isActive());
+  }
+
+  @Test
   void aStoreLoadsItsPluginWhenItIsOpened() throws Exception {
     PluginLoader loader = start("static");
     assertTrue(loader.accepts("https://Account.Cloud.test/container/name"));
