@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import sh.crit.e2d.common.text.Clauses;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
@@ -25,49 +26,27 @@ public record Declaration(Map<String, List<String>> attributes) {
   public static List<Declaration> in(String header) {
     List<Declaration> all = new ArrayList<>();
     if (header != null && header.contains(NAMESPACE)) {
-      for (String clause : split(header, ',')) {
-        List<String> parts = split(clause, ';');
-        if (parts.get(0).strip().equals(NAMESPACE)) {
-          all.add(of(parts.subList(1, parts.size())));
+      for (Clauses.Clause clause : Clauses.of(header)) {
+        if (clause.paths().contains(NAMESPACE)) {
+          all.add(of(clause));
         }
       }
     }
     return all;
   }
 
-  private static Declaration of(List<String> parts) {
+  private static Declaration of(Clauses.Clause clause) {
     Map<String, List<String>> attributes = new HashMap<>();
-    for (String part : parts) {
-      String[] halves = part.split("=", 2);
-      String[] typed = halves[0].strip().split(":", 2);
-      String value = halves[halves.length - 1].strip();
-      if (value.length() > 1 && value.startsWith("\"")) {
-        value = value.substring(1, value.length() - 1);
-      }
+    for (Map.Entry<String, String> each : clause.parameters().entrySet()) {
+      String[] typed = each.getKey().split(":", 2);
+      String value = each.getValue();
       List<String> items = new ArrayList<>();
-      for (String item : typed.length > 1 ? split(value, ',') : List.of(value)) {
+      for (String item : typed.length > 1 ? Clauses.split(value, ',') : List.of(value)) {
         items.add(item.replace("\\,", ",").replace("\\\"", "\"").replace("\\\\", "\\"));
       }
       attributes.put(typed[0], items);
     }
     return new Declaration(attributes);
-  }
-
-  /** Splits at a separator that is neither quoted nor escaped. */
-  private static List<String> split(String text, char separator) {
-    List<String> parts = new ArrayList<>();
-    char[] all = text.toCharArray();
-    boolean quoted = false;
-    int begin = 0;
-    for (int i = 0; i < all.length; i += all[i] == '\\' ? 2 : 1) {
-      quoted ^= all[i] == '"';
-      if (all[i] == separator && !quoted) {
-        parts.add(text.substring(begin, i));
-        begin = i + 1;
-      }
-    }
-    parts.add(text.substring(begin));
-    return parts;
   }
 
   /** A command that only stands for its subcommands. */
@@ -77,7 +56,7 @@ public record Declaration(Map<String, List<String>> attributes) {
 
   private String text(String attribute) {
     List<String> value = attributes.get(attribute);
-    return value == null ? "" : value.get(0);
+    return value == null || value.isEmpty() ? "" : value.get(0);
   }
 
   private <E extends Enum<E>> E constant(String attribute, E[] all, E otherwise) {

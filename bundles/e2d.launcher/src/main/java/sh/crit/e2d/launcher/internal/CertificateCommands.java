@@ -123,7 +123,7 @@ final class CertificateCommands implements ProgramCommand {
     Terms terms = terms(call, choice, directory);
     KeyType keys =
         call.flag("--keys").filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
-    try (CryptoLibrary library = library()) {
+    try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
       Signed made =
           library
               .issuer()
@@ -144,7 +144,7 @@ final class CertificateCommands implements ProgramCommand {
     Terms terms = terms(call, choice, files.get(0).resolveSibling(".").normalize());
     JsonArray results = new JsonArray();
     StringBuilder text = new StringBuilder();
-    try (CryptoLibrary library = library()) {
+    try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
       CertificateIssuer issuer = library.issuer();
       for (Signed each :
           piped ? List.of(issuer.renew(terms, input())) : issuer.renew(terms, files)) {
@@ -291,10 +291,6 @@ final class CertificateCommands implements ProgramCommand {
     } catch (IOException e) {
       throw unreadable(e);
     }
-  }
-
-  private CryptoLibrary library() throws E2dException {
-    return CryptoLibrary.open(around.layout().home().resolve("bundles"));
   }
 
   private static E2dException usage(String message) {

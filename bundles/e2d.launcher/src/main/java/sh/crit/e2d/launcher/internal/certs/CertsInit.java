@@ -43,7 +43,7 @@ public final class CertsInit {
    * @throws E2dException with the problem; no file was written then
    */
   public Report run(Call call) throws E2dException {
-    try (CryptoLibrary library = CryptoLibrary.open(layout.home().resolve("bundles"))) {
+    try (CryptoLibrary library = CryptoLibrary.open(layout)) {
       return library.certificates().init(request(call));
     }
   }

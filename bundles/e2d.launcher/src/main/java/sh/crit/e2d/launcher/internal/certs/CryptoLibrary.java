@@ -1,18 +1,15 @@
 package sh.crit.e2d.launcher.internal.certs;
 
 import java.io.IOException;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.crypto.CertificateFiles;
 import sh.crit.e2d.spi.crypto.CertificateIssuer;
 import sh.crit.e2d.spi.recovery.RecoveryFiles;
@@ -36,26 +33,20 @@ public final class CryptoLibrary implements AutoCloseable {
   /**
    * Loads the bundles.
    *
-   * @param bundles the directory of the appliance's bundles
    * @throws E2dException if they cannot be read
    */
-  public static CryptoLibrary open(Path bundles) throws E2dException {
+  public static CryptoLibrary open(ApplianceLayout layout) throws E2dException {
+    Path bundles = layout.home().resolve("bundles");
     List<URL> jars = new ArrayList<>();
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(bundles, JARS)) {
-      for (Path jar : found) {
-        jars.add(url(jar));
+    try {
+      for (Path jar : ApplianceLayout.list(bundles, JARS)) {
+        jars.add(jar.toUri().toURL());
       }
     } catch (IOException e) {
       throw unusable(bundles, "cannot be listed: " + e.getMessage(), e);
-    } catch (DirectoryIteratorException e) {
-      throw unusable(bundles, "cannot be listed: " + e.getCause().getMessage(), e);
     }
     ClassLoader parent = CryptoLibrary.class.getClassLoader();
     return new CryptoLibrary(bundles, new URLClassLoader(jars.toArray(URL[]::new), parent));
-  }
-
-  private static URL url(Path jar) throws MalformedURLException {
-    return jar.toUri().toURL();
   }
 
   /** Valid until this library is closed. */

@@ -1,7 +1,12 @@
 package sh.crit.e2d.launcher.internal.framework;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import sh.crit.e2d.api.error.E2dException;
@@ -60,6 +65,22 @@ public record ApplianceLayout(Path home, Path plugins) {
           FileErrors.fileAndReason(e) + "; install e2d again",
           e);
     }
+  }
+
+  /**
+   * Sorted, so that bundles are installed in the same order everywhere. Empty without a directory.
+   */
+  public static List<Path> list(Path directory, String glob) throws IOException {
+    List<Path> all = new ArrayList<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+        files.forEach(all::add);
+      } catch (DirectoryIteratorException e) {
+        throw e.getCause();
+      }
+    }
+    Collections.sort(all);
+    return all;
   }
 
   /** A user's own logging configuration; may be absent. */

@@ -2,12 +2,8 @@ package sh.crit.e2d.launcher.internal.framework;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -73,12 +69,12 @@ public enum BundleOffers {
     return names;
   }
 
-  private Set<String> namesOf(Path plugin) {
+  private List<String> namesOf(Path plugin) {
     try {
       return namesIn(plugin);
     } catch (IOException e) {
       log().debug("cannot read {}, so it provides nothing", plugin, e);
-      return Set.of();
+      return List.of();
     }
   }
 
@@ -114,16 +110,7 @@ public enum BundleOffers {
   }
 
   private static List<Path> jars(Path directory) throws IOException {
-    List<Path> all = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory, "*.jar")) {
-        jars.forEach(all::add);
-      } catch (DirectoryIteratorException e) {
-        throw e.getCause();
-      }
-    }
-    Collections.sort(all);
-    return all;
+    return ApplianceLayout.list(directory, "*.jar");
   }
 
   /** The commands that the plugins declare. One that cannot be read declares none. */
@@ -153,13 +140,8 @@ public enum BundleOffers {
     return LoggerFactory.getLogger(BundleOffers.class);
   }
 
-  private Set<String> namesIn(Path jar) throws IOException {
-    String value = header(jar, header);
-    Set<String> names = new TreeSet<>();
-    for (String name : value == null ? new String[0] : value.split(",", -1)) {
-      names.add(name.trim());
-    }
-    return names;
+  private List<String> namesIn(Path jar) throws IOException {
+    return AvailablePlugin.entries(header(jar, header));
   }
 
   /** Null if the manifest lacks it. */

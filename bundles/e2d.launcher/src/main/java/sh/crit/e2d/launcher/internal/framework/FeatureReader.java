@@ -2,8 +2,6 @@ package sh.crit.e2d.launcher.internal.framework;
 
 import java.io.IOException;
 import java.io.Reader;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,8 +79,8 @@ public final class FeatureReader {
    */
   public static boolean mayHavePlugins(ApplianceLayout layout) {
     try {
-      return !list(layout.plugins(), "*.jar").isEmpty();
-    } catch (E2dException e) {
+      return !ApplianceLayout.list(layout.plugins(), "*.jar").isEmpty();
+    } catch (IOException e) {
       return true;
     }
   }
@@ -95,7 +93,7 @@ public final class FeatureReader {
   public Assembly read(Mode mode) throws E2dException {
     Map<String, BundleEntry> bundles = new LinkedHashMap<>();
     Map<String, Map<String, Object>> configurations = new LinkedHashMap<>();
-    List<Path> files = new ArrayList<>(list(layout.features(), "*.json"));
+    List<Path> files = new ArrayList<>(shared());
     files.add(layout.feature(mode));
     for (Path file : files) {
       Feature feature = parse(file);
@@ -166,21 +164,12 @@ public final class FeatureReader {
     return String.valueOf(bundle.getMetadata().get(key));
   }
 
-  /**
-   * Sorted, so that bundles are installed in the same order everywhere. Empty without a directory.
-   */
-  private static List<Path> list(Path directory, String glob) throws E2dException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
+  private List<Path> shared() throws E2dException {
+    try {
+      return ApplianceLayout.list(layout.features(), "*.json");
+    } catch (IOException e) {
+      throw unusable(layout.features(), "cannot be listed: " + e.getMessage(), e);
     }
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
-      files.forEach(found::add);
-    } catch (IOException | java.nio.file.DirectoryIteratorException | UncheckedIOException e) {
-      throw unusable(directory, "cannot be listed: " + e.getMessage(), e);
-    }
-    found.sort(Comparator.naturalOrder());
-    return found;
   }
 
   private static E2dException unusable(Path subject, String what, Throwable cause) {

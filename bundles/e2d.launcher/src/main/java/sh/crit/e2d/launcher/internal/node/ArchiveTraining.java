@@ -90,7 +90,7 @@ public final class ArchiveTraining {
     Files.createDirectory(directory.resolve("store"));
     Files.writeString(directory.resolve("peers"), NOBODY.host() + "\n");
     Duration life = Duration.ofDays(365);
-    try (CryptoLibrary library = CryptoLibrary.open(layout.home().resolve("bundles"))) {
+    try (CryptoLibrary library = CryptoLibrary.open(layout)) {
       library
           .certificates()
           .init(

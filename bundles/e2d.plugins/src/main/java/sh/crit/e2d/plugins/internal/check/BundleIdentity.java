@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
+import sh.crit.e2d.common.text.Clauses;
 
 /**
  * The properties of a bundle according to its manifest.

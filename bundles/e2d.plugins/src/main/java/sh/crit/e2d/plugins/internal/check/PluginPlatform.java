@@ -14,6 +14,7 @@ import org.osgi.framework.namespace.ExecutionEnvironmentNamespace;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleWiring;
+import sh.crit.e2d.common.text.Clauses;
 
 /**
  * What this appliance offers to plugins.

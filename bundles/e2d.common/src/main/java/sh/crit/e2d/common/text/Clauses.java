@@ -1,4 +1,4 @@
-package sh.crit.e2d.plugins.internal.check;
+package sh.crit.e2d.common.text;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 
 /** Parses manifest headers in the syntax of OSGi. */
-final class Clauses {
+public final class Clauses {
   private Clauses() {}
 
   /**
    * One clause.
    *
    * @param paths its first parts, for example package names
-   * @param parameters attributes by name, directives by name with a colon
+   * @param parameters attributes by name and type, directives by name with a colon
    */
-  record Clause(List<String> paths, Map<String, String> parameters) {}
+  public record Clause(List<String> paths, Map<String, String> parameters) {}
 
   /** The clauses of a header; empty if it is absent. */
-  static List<Clause> of(String header) {
+  public static List<Clause> of(String header) {
     List<Clause> clauses = new ArrayList<>();
     if (header == null) {
       return clauses;
@@ -46,21 +46,21 @@ final class Clauses {
     return quoted ? text.substring(1, text.length() - 1) : text;
   }
 
-  /** Splits at a separator, but not within quotes. */
-  private static List<String> split(String text, char separator) {
+  /** Splits at a separator that is neither quoted nor escaped, and leaves out blank parts. */
+  public static List<String> split(String text, char separator) {
     List<String> parts = new ArrayList<>();
+    char[] all = text.toCharArray();
     boolean quoted = false;
     int begin = 0;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"') {
-        quoted = !quoted;
-      } else if (c == separator && !quoted) {
+    for (int i = 0; i < all.length; i += all[i] == '\\' ? 2 : 1) {
+      quoted ^= all[i] == '"';
+      if (all[i] == separator && !quoted) {
         parts.add(text.substring(begin, i));
         begin = i + 1;
       }
     }
     parts.add(text.substring(begin));
-    return parts.stream().filter(part -> !part.isBlank()).toList();
+    parts.removeIf(String::isBlank);
+    return parts;
   }
 }
