@@ -1,7 +1,6 @@
 package sh.crit.e2d.launcher.internal;
 
 import java.util.List;
-import sh.crit.e2d.common.json.Gsons;
 
 /**
  * The answer of {@code restore --bundle}.
@@ -23,10 +22,7 @@ record BundleReport(
     String time,
     List<String> notes,
     List<String> next) {
-  String format(boolean json) {
-    if (json) {
-      return Gsons.UNESCAPED.toJson(this) + System.lineSeparator();
-    }
+  String text() {
     StringBuilder text = new StringBuilder();
     text.append(
         "this machine is set up from the bundle of %s, at revision %d; nothing runs yet%n"

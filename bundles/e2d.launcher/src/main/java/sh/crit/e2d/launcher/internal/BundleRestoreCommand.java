@@ -31,10 +31,9 @@ record BundleRestoreCommand(ProgramContext context) implements ProgramCommand {
     ProcessEnvironment around = context.around();
     Path file = call.flag("--config").map(around::resolve).orElse(ProgramContext.SYSTEM_WIDE);
     try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
-      return context.print(
-          new BundleRestore(around, library.recovery(), FreeSpace::ofSystem)
-              .run(call, file)
-              .format(call.json()));
+      BundleReport report =
+          new BundleRestore(around, library.recovery(), FreeSpace::ofSystem).run(call, file);
+      return context.answer(call, report, report.text());
     }
   }
 

@@ -22,7 +22,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
-import sh.crit.e2d.launcher.internal.certs.CertsInit;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
@@ -31,7 +30,6 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Report;
 import sh.crit.e2d.spi.crypto.CertificateIssuer;
 import sh.crit.e2d.spi.crypto.CertificateIssuer.Signed;
 import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
@@ -40,17 +38,6 @@ import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
  * Issues and renews certificates in this process, which has the rights of its user and needs no
  * node. A running node is then told of the certificate, but never of its key.
  */
-@CommandSpec(
-    name = "certs init",
-    summary = "creates an authority and certificates signed by it; keeps existing files",
-    section = Section.SETTINGS,
-    flags = {
-      "--dir DIR: directory of the files; created if missing (current directory)",
-      "--hosts HOST,...: host names and addresses of the cluster, besides localhost (those of this machine)",
-      "--keys ecdsa|rsa: the type of new keys (ecdsa)",
-      "--days N: validity of the certificates (365)",
-      "--ca-days N: validity of a new authority (3650)"
-    })
 @CommandSpec(
     name = "certs issue",
     summary = "makes a certificate for a client; NAME is its common name, and its user in etcd",
@@ -96,22 +83,11 @@ final class CertificateCommands implements ProgramCommand {
   @Override
   public int run(Call call) throws E2dException, InterruptedException {
     return switch (call.name()) {
-      case "certs init" -> init(call);
       case "certs issue" -> issue(call);
       case "certs renew" -> renew(call);
       case "certs remember" -> remember(call);
       default -> throw new IllegalArgumentException(call.name());
     };
-  }
-
-  private int init(Call call) throws E2dException {
-    Report made = new CertsInit(around.layout(), around::resolve).run(call);
-    made.warnings().forEach(context::warn);
-    around.out().println(CertsInit.format(made, call.json()));
-    if (!call.json() && made.written().stream().anyMatch(file -> file.endsWith("client.crt"))) {
-      context.say("copy client.crt to the nodes with ca.crt, so that they warn before it ends");
-    }
-    return ProgramContext.SUCCESS;
   }
 
   private int issue(Call call) throws E2dException {
@@ -132,8 +108,7 @@ final class CertificateCommands implements ProgramCommand {
                   call.arguments().get(0),
                   keys,
                   call.has("--print") ? Optional.empty() : Optional.of(directory));
-      JsonObject result = announce(made, terms, choice);
-      return context.print(call.json() ? result + "\n" : text("made", made));
+      return context.answer(call, announce(made, terms, choice), text("made", made));
     }
   }
 
@@ -152,7 +127,7 @@ final class CertificateCommands implements ProgramCommand {
         text.append(text("renewed", each));
       }
     }
-    return context.print(call.json() ? results + "\n" : text.toString());
+    return context.answer(call, results, text.toString());
   }
 
   private int remember(Call call) throws E2dException {

@@ -2,6 +2,7 @@ package sh.crit.e2d.launcher.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
@@ -19,39 +20,31 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     name = "config convert",
     summary = "prints the configuration in its newest version, v1beta1, without its comments",
     section = Section.SETTINGS)
-final class ConfigurationCommands implements ProgramCommand {
-  private final ConfigurationChecker checker;
-  private final ProgramContext context;
+record ConfigurationCommands(ProgramContext context) implements ProgramCommand {
 
-  ConfigurationCommands(ProgramContext context) {
-    this.checker = context.checker();
-    this.context = context;
-  }
+  private record Valid(boolean valid, String source, List<String> warnings) {}
 
   @Override
-  public int run(Call call) throws E2dException, InterruptedException {
-    return switch (call.name()) {
-      case "config validate" -> validate(call);
-      case "config convert" -> convertConfiguration(call);
-      default -> throw new IllegalArgumentException(call.name());
-    };
+  public int run(Call call) throws E2dException {
+    return call.name().equals("config validate") ? validate(call) : convert(call);
   }
 
   private int validate(Call call) throws E2dException {
     ConfigurationChoice choice = context.choice(call);
-    Checked node = checker.check(choice);
+    Checked node = context.checker().check(choice);
     List<String> warnings = new ArrayList<>(node.warnings());
     context
         .disks(node.files())
         .awaited()
         .ifPresent(disk -> warnings.add("dataDir: a node would wait for " + disk));
     warnings.forEach(context::warn);
-    return context.print(ConfigurationReport.fine(choice.label(), warnings, call.json()));
+    return context.answer(
+        call, new Valid(true, choice.label(), warnings), choice.label() + " is valid\n");
   }
 
-  private int convertConfiguration(Call call) throws E2dException {
-    ConfigurationChecker.Converted converted = checker.convert(context.choice(call));
+  private int convert(Call call) throws E2dException {
+    ConfigurationChecker.Converted converted = context.checker().convert(context.choice(call));
     converted.warnings().forEach(context::warn);
-    return context.print(ConfigurationReport.converted(converted.document(), call.json()));
+    return context.answer(call, Map.of("document", converted.document()), converted.document());
   }
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.launcher.internal.StopReport.Pids;
 import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
@@ -151,15 +152,13 @@ final class LifecycleCommands implements ProgramCommand {
   private int stop(Call call) throws E2dException, InterruptedException {
     NodeFiles files = checker.files(context.choice(call));
     Stopper.Stopped stopped = new Stopper(files).stop();
-    around.out().println(StopReport.of(stopped, files, call.json()));
-    return ProgramContext.SUCCESS;
+    return context.answer(call, new Pids(stopped, files), StopReport.of(stopped, files) + "\n");
   }
 
   private int detach(Call call) throws E2dException, InterruptedException {
     NodeFiles files = checker.files(context.choice(call));
     Stopper.Stopped ended = new Detacher(files).detach();
-    around.out().println(StopReport.ofDetached(ended, files, call.json()));
-    return ProgramContext.SUCCESS;
+    return context.answer(call, new Pids(ended, files), StopReport.ofDetached(ended, files) + "\n");
   }
 
   /** Records which classes a start needs, when the appliance is installed. */

@@ -1,13 +1,9 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonPrimitive;
-import com.google.gson.JsonSerializer;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -17,6 +13,7 @@ import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.doctor.Rendezvous;
@@ -65,7 +62,7 @@ final class MachineDoctor implements ProgramCommand {
     }
     DoctorView view = examine(call, checker.check(choice));
     context.print(
-        (call.json() ? json(view) : DoctorText.of(view, TextLayout.PLAIN))
+        (call.json() ? ViewJson.GSON.toJson(view) : DoctorText.of(view, TextLayout.PLAIN))
             + System.lineSeparator());
     return view.passed() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
   }
@@ -155,16 +152,5 @@ final class MachineDoctor implements ProgramCommand {
           "--peers must be HOST[:PORT],...: " + e.getMessage(),
           e);
     }
-  }
-
-  private static String json(DoctorView view) {
-    JsonSerializer<Result> lowerCase =
-        (result, type, others) -> new JsonPrimitive(result.name().toLowerCase(Locale.ROOT));
-    return new GsonBuilder()
-        .setPrettyPrinting()
-        .disableHtmlEscaping()
-        .registerTypeAdapter(Result.class, lowerCase)
-        .create()
-        .toJson(view);
   }
 }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataDisks;
@@ -92,6 +93,11 @@ final class ProgramContext {
   int print(String text) {
     around.out().print(text);
     return SUCCESS;
+  }
+
+  /** Prints a value as one line of JSON if the call asks for that, and otherwise the text. */
+  int answer(Call call, Object value, String text) {
+    return print(call.json() ? Gsons.UNESCAPED.toJson(value) + "\n" : text);
   }
 
   ConfigurationChoice choice(Call call) throws E2dException {

@@ -1,6 +1,5 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.JsonObject;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.node.Stopper.Stopped;
 
@@ -8,14 +7,15 @@ import sh.crit.e2d.launcher.internal.node.Stopper.Stopped;
 final class StopReport {
   private StopReport() {}
 
-  /**
-   * One line. In JSON, {@code appliancePid} and {@code etcdPid} are 0 for processes that did not
-   * run.
-   */
-  static String of(Stopped stopped, NodeFiles files, boolean json) {
-    if (json) {
-      return json(stopped, files);
+  /** The answer in JSON, with 0 for a process that did not run. */
+  record Pids(String dataDir, long appliancePid, long etcdPid) {
+    Pids(Stopped stopped, NodeFiles files) {
+      this(files.dataDir().toString(), stopped.appliance().orElse(0), stopped.etcd().orElse(0));
     }
+  }
+
+  /** One line. */
+  static String of(Stopped stopped, NodeFiles files) {
     String etcd = etcd(stopped);
     if (stopped.appliance().isEmpty()) {
       return etcd.isEmpty()
@@ -27,10 +27,7 @@ final class StopReport {
   }
 
   /** The same for an appliance that ended alone, while its etcd keeps serving. */
-  static String ofDetached(Stopped ended, NodeFiles files, boolean json) {
-    if (json) {
-      return json(ended, files);
-    }
+  static String ofDetached(Stopped ended, NodeFiles files) {
     String etcd = etcd(ended);
     String left =
         etcd.isEmpty() ? "no etcd runs" : etcd + " keeps serving, and the next start adopts it";
@@ -42,13 +39,5 @@ final class StopReport {
 
   private static String etcd(Stopped stopped) {
     return stopped.etcd().isPresent() ? "etcd (process " + stopped.etcd().getAsLong() + ")" : "";
-  }
-
-  private static String json(Stopped stopped, NodeFiles files) {
-    JsonObject object = new JsonObject();
-    object.addProperty("dataDir", files.dataDir().toString());
-    object.addProperty("appliancePid", stopped.appliance().orElse(0));
-    object.addProperty("etcdPid", stopped.etcd().orElse(0));
-    return object.toString();
   }
 }

@@ -29,6 +29,7 @@ import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.notice.RecentLog;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
@@ -78,7 +79,7 @@ final class OwnShare implements AutoCloseable {
     view("system.json", () -> system(version));
     live.put(
         "configuration.json",
-        redactor -> Stream.of(ReportJson.GSON.toJson(configuration().settings())));
+        redactor -> Stream.of(ViewJson.GSON.toJson(configuration().settings())));
     live.put(
         "log/e2d-recent.log",
         redactor -> OwnLogFilter.filter(require(RecentLog.class).text().lines(), redactor));
@@ -113,8 +114,7 @@ final class OwnShare implements AutoCloseable {
     live.put(
         name,
         redactor ->
-            Stream.of(
-                ReportJson.GSON.toJson(redactor.tree(ReportJson.GSON.toJsonTree(view.get())))));
+            Stream.of(ViewJson.GSON.toJson(redactor.tree(ViewJson.GSON.toJsonTree(view.get())))));
   }
 
   private void store(Path folder, int length, LineFilter filter, String... names) {

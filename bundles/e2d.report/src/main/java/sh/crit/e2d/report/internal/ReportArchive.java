@@ -23,6 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.Reports;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.json.ViewJson;
 
 /** Fetches the files of several nodes at the same time, and writes them as one zip archive. */
 final class ReportArchive {
@@ -61,7 +62,7 @@ final class ReportArchive {
         shares.add(download.get().writeTo(zip, folders));
       }
       zip.putNextEntry(new ZipEntry("e2d-report/nodes.json"));
-      zip.write((ReportJson.GSON.toJson(shares) + "\n").getBytes(UTF_8));
+      zip.write((ViewJson.GSON.toJson(shares) + "\n").getBytes(UTF_8));
       return shares;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.spi.gossip.Questions;
 
 /** Asks other nodes for the pieces of their files, and answers the same questions. */
@@ -27,7 +28,7 @@ final class ReportQuestions {
 
   static String answer(OwnShare own, String question) throws E2dException {
     Wanted wanted = parse(question, Wanted.class);
-    return ReportJson.GSON.toJson(own.read(String.valueOf(wanted.file()), wanted.position()));
+    return ViewJson.GSON.toJson(own.read(String.valueOf(wanted.file()), wanted.position()));
   }
 
   /**
@@ -71,7 +72,7 @@ final class ReportQuestions {
         peer.name(),
         (file, position) -> {
           // A question cannot have line ends.
-          String question = ReportJson.GSON.toJsonTree(new Wanted(file, position)).toString();
+          String question = ViewJson.GSON.toJsonTree(new Wanted(file, position)).toString();
           Questions.Reply reply = questions.ask(peer, TOPIC, question, TIMEOUT).join();
           return switch (reply.outcome()) {
             case ANSWERED -> parse(reply.text(), ReportPiece.class);
@@ -85,7 +86,7 @@ final class ReportQuestions {
 
   private static <T> T parse(String text, Class<T> type) throws E2dException {
     try {
-      return Optional.ofNullable(ReportJson.GSON.fromJson(text, type))
+      return Optional.ofNullable(ViewJson.GSON.fromJson(text, type))
           .orElseThrow(() -> OwnShare.failure("the message is empty", null));
     } catch (JsonParseException e) {
       throw OwnShare.failure("the message is unreadable", e);

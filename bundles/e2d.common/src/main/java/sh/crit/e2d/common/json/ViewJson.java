@@ -1,4 +1,4 @@
-package sh.crit.e2d.report.internal;
+package sh.crit.e2d.common.json;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Writes views with the fields and constants that {@code --output json} has. */
-final class ReportJson {
+public final class ViewJson {
   private static final JsonSerializer<Optional<?>> CONTENT =
       (value, type, context) -> context.serialize(value.orElse(null));
   private static final JsonSerializer<Enum<?>> CONSTANT =
       (value, type, context) -> new JsonPrimitive(value.name().toLowerCase(Locale.ROOT));
 
-  static final Gson GSON =
+  public static final Gson GSON =
       new GsonBuilder()
           .setPrettyPrinting()
           .serializeNulls()
@@ -24,5 +24,5 @@ final class ReportJson {
           .registerTypeHierarchyAdapter(Enum.class, CONSTANT)
           .create();
 
-  private ReportJson() {}
+  private ViewJson() {}
 }
