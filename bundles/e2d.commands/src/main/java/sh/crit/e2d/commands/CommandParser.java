@@ -195,7 +195,8 @@ public final class CommandParser {
     return usage(called() + what + "; " + Help.usage(catalog, command));
   }
 
-  static E2dException usage(String message) {
+  /** The error for a call that is wrong in itself. */
+  public static E2dException usage(String message) {
     return new E2dException(ErrorCode.BAD_USAGE, "cli.parse", "arguments", message);
   }
 }

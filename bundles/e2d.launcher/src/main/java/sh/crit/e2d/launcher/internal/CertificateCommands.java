@@ -1,6 +1,7 @@
 package sh.crit.e2d.launcher.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static sh.crit.e2d.commands.CommandParser.usage;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -266,10 +267,6 @@ final class CertificateCommands implements ProgramCommand {
     } catch (IOException e) {
       throw unreadable(e);
     }
-  }
-
-  private static E2dException usage(String message) {
-    return new E2dException(ErrorCode.BAD_USAGE, "cli.certs", "arguments", message);
   }
 
   private static E2dException unreadable(Exception e) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
@@ -57,10 +57,7 @@ record CertsInitCommand(ProgramContext context) implements ProgramCommand {
     Duration life = days(call, "--days", DAYS);
     Duration caLife = days(call, "--ca-days", CA_DAYS);
     if (caLife.compareTo(life) < 0) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "cli.certs",
-          "--ca-days",
+      throw CommandParser.usage(
           "the authority would be valid for "
               + caLife.toDays()
               + " days and its certificates for "

@@ -1,8 +1,9 @@
 package sh.crit.e2d.launcher.internal;
 
+import static sh.crit.e2d.commands.CommandParser.usage;
+
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.StopReport.Pids;
 import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
@@ -166,9 +167,5 @@ final class LifecycleCommands implements ProgramCommand {
     LaunchLogging.appliance(around.layout(), null);
     new ArchiveTraining(around.layout(), Versions.own()).run(checker);
     return ProgramContext.SUCCESS;
-  }
-
-  private static E2dException usage(String message) {
-    return new E2dException(ErrorCode.BAD_USAGE, "cli", "arguments", message);
   }
 }

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
@@ -33,24 +34,14 @@ import sh.crit.e2d.spi.command.TextLayout;
       "--peers HOST,...: without a running node: the addresses of all new machines",
       "--wait SECONDS: without a running node: how long to listen for the other machines (60; 0 if it has data)"
     })
-final class MachineDoctor implements ProgramCommand {
+record MachineDoctor(ProgramContext context) implements ProgramCommand {
   private static final Duration WAIT = Duration.ofMinutes(1);
-
-  private final ConfigurationChecker checker;
-  private final ProgramContext context;
-  private final RemoteCommands remote;
-
-  MachineDoctor(ProgramContext context) {
-    this.checker = context.checker();
-    this.context = context;
-    this.remote = new RemoteCommands(context);
-  }
 
   @Override
   public int run(Call call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
     try {
-      int code = remote.ask(call, checker.files(choice));
+      int code = new RemoteCommands(context).ask(call, context.checker().files(choice));
       if (call.has("--peers") || call.has("--wait")) {
         context.warn("--peers and --wait have no effect while the node runs");
       }
@@ -60,7 +51,7 @@ final class MachineDoctor implements ProgramCommand {
         throw e;
       }
     }
-    DoctorView view = examine(call, checker.check(choice));
+    DoctorView view = examine(call, context.checker().check(choice));
     context.print(
         (call.json() ? ViewJson.GSON.toJson(view) : DoctorText.of(view, TextLayout.PLAIN))
             + System.lineSeparator());
@@ -145,12 +136,7 @@ final class MachineDoctor implements ProgramCommand {
                   Stream.of(list.split(",", -1)).map(each -> HostPort.parse(each, port)).toList())
           .orElse(configuration.get(Keys.INITIAL_PEERS));
     } catch (IllegalArgumentException e) {
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "cli.doctor",
-          "--peers",
-          "--peers must be HOST[:PORT],...: " + e.getMessage(),
-          e);
+      throw CommandParser.usage("--peers must be HOST[:PORT],...: " + e.getMessage());
     }
   }
 }

@@ -19,6 +19,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.PluginLoader;
 import sh.crit.e2d.launcher.internal.framework.TestAppliance;
 
 /** The real client and the real control socket in a real framework, without a core. */
@@ -40,7 +41,8 @@ class ShellIT {
     host =
         new FrameworkHost(
             files.cache(),
-            Map.of("e2d.version", "test", "e2d.home", appliance.layout().home().toString()));
+            Map.of("e2d.version", "test", "e2d.home", appliance.layout().home().toString()),
+            new PluginLoader(List.of(), "static"));
     Assembly assembly =
         appliance.with(Map.of("sh.crit.e2d.shell", Map.of("dataDir", files.dataDir().toString())));
     host.start(assembly);

@@ -16,16 +16,8 @@ import sh.crit.e2d.shell.internal.terminal.ShellConversation;
  * branches, because the terminal library behind them takes memory that a daemon without a shell
  * does not need.
  */
-final class RequestHandlers implements Conversation.Opener {
-  private final NodeFiles files;
-  private final CommandSource commands;
-  private final Gogo gogo;
-
-  RequestHandlers(NodeFiles files, CommandSource commands, Gogo gogo) {
-    this.files = files;
-    this.commands = commands;
-    this.gogo = gogo;
-  }
+record RequestHandlers(NodeFiles files, CommandSource commands, Gogo gogo)
+    implements Conversation.Opener {
 
   @Override
   public Conversation open(Request request, FrameWriter frames) throws IOException {

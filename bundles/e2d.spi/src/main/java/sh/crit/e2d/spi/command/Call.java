@@ -60,24 +60,14 @@ public record Call(
     void apply(List<String> request) throws E2dException;
   }
 
-  /** A call of somebody who writes no configuration. */
-  public Call(
-      String name,
-      List<String> arguments,
-      Map<String, String> flags,
-      Consumer<String> progress,
-      Optional<OutputStream> download) {
-    this(name, arguments, flags, progress, download, Editor.NONE);
-  }
-
   /** The same call of a user whose program writes the configuration. */
   public Call with(Editor program) {
     return new Call(name, arguments, flags, progress, download, program);
   }
 
-  /** A call whose progress nobody reads. */
+  /** A call whose progress nobody reads, of somebody who writes no files. */
   public Call(String name, List<String> arguments, Map<String, String> flags) {
-    this(name, arguments, flags, line -> {}, Optional.empty());
+    this(name, arguments, flags, line -> {}, Optional.empty(), Editor.NONE);
   }
 
   /** The first argument; empty if there is none. */

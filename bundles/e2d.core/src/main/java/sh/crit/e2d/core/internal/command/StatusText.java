@@ -23,12 +23,8 @@ public final class StatusText {
 
   private StatusText() {}
 
-  public static String of(StatusView view, TextLayout screen) {
-    return of(view, "", "", () -> "", screen);
-  }
-
   /**
-   * Also tells the time of the last stored change, unless that is empty.
+   * The whole text. It tells the time of the last stored change, unless that is empty.
    *
    * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
    * @param backupProblem what is wrong with that backup; empty if nothing is

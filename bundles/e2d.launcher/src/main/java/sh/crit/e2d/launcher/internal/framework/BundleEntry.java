@@ -27,8 +27,5 @@ public record BundleEntry(
 
   public BundleEntry {
     onDemand = List.copyOf(onDemand);
-    if (startOrder < 1) {
-      throw new IllegalArgumentException(name + ": start-order must be at least 1");
-    }
   }
 }

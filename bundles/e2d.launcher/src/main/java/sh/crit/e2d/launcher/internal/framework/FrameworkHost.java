@@ -46,12 +46,8 @@ public final class FrameworkHost {
    *
    * @param storage the framework's own files; those of an earlier run are deleted
    * @param properties available to bundles through {@code BundleContext.getProperty}
+   * @param available starts the bundles and plugins that are loaded on demand
    */
-  public FrameworkHost(Path storage, Map<String, String> properties) {
-    this(storage, properties, new PluginLoader(List.of(), "static"));
-  }
-
-  /** The same with plugins that are loaded on demand. */
   public FrameworkHost(Path storage, Map<String, String> properties, PluginLoader available) {
     this.available = available;
     Map<String, String> settings = new LinkedHashMap<>(properties);

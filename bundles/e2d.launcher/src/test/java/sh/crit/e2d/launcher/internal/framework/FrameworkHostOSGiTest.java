@@ -37,7 +37,11 @@ class FrameworkHostOSGiTest {
   @BeforeEach
   void unpack() throws Exception {
     appliance = new TestAppliance(directory.resolve("home")).feature("runtime");
-    host = new FrameworkHost(directory.resolve("cache"), Map.of("e2d.home", "/there"));
+    host =
+        new FrameworkHost(
+            directory.resolve("cache"),
+            Map.of("e2d.home", "/there"),
+            new PluginLoader(List.of(), "static"));
   }
 
   @AfterEach
@@ -129,7 +133,8 @@ class FrameworkHostOSGiTest {
                 Replacer.JAR,
                 broken.jar().toString(),
                 Replacer.DONE,
-                done.toString()));
+                done.toString()),
+            new PluginLoader(List.of(), "static"));
 
     // The plugin must not fail, because that would be logged.
     host.start(appliance.with(Map.of(), made));

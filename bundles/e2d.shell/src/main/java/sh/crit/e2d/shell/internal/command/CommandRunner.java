@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -47,10 +47,7 @@ public record CommandRunner(CommandSource source) {
   }
 
   private static E2dException outside(Call call) {
-    return new E2dException(
-        ErrorCode.BAD_USAGE,
-        "command",
-        call.name(),
+    return CommandParser.usage(
         "run e2d "
             + call.name()
             + " outside of this shell, because it works with the files of your user");

@@ -8,9 +8,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.Plugins;
+import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.NearMatch;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -60,7 +60,7 @@ public final class LogLevelCommand implements Command {
     } else if (call.arguments().isEmpty()) {
       return answer(log.levels().stream().filter(l -> l.logger().equals(l.from())).toList());
     }
-    requireKnown(call, call.argument());
+    requireKnown(call.argument());
     return answer(List.of(level(call.argument())));
   }
 
@@ -68,7 +68,7 @@ public final class LogLevelCommand implements Command {
       throws E2dException {
     String logger = named.orElse(OWN);
     if (named.isPresent()) {
-      requireKnown(call, logger);
+      requireKnown(logger);
     } else if (level.equals(NodeLog.DEFAULT)) {
       log.levels().forEach(each -> log.setLevel(each.logger(), level));
     }
@@ -103,7 +103,7 @@ public final class LogLevelCommand implements Command {
   }
 
   /** The log abbreviates the names, so the last part may be all that the user knows. */
-  private void requireKnown(Call call, String logger) throws E2dException {
+  private void requireKnown(String logger) throws E2dException {
     List<String> names = names();
     if (!names.contains(logger)) {
       String end = "." + logger.substring(logger.lastIndexOf('.') + 1);
@@ -113,11 +113,7 @@ public final class LogLevelCommand implements Command {
               .findFirst()
               .map(name -> "; did you mean " + name + "?")
               .orElseGet(() -> NearMatch.hint(logger, names));
-      throw new E2dException(
-          ErrorCode.BAD_USAGE,
-          "log",
-          logger,
-          "no logger '" + logger + "' has been used on this node" + hint);
+      throw CommandParser.usage("no logger '" + logger + "' has been used on this node" + hint);
     }
   }
 

@@ -79,7 +79,7 @@ public final class RestoreCommand implements Command {
         appliance,
         Kind.RESTORE,
         id,
-        new Call(call.name(), List.of(id), flags, call.progress(), call.download()));
+        new Call(call.name(), List.of(id), flags, call.progress(), call.download(), call.editor()));
   }
 
   private CommandResult<?> unpack(Call call, Instant at) throws E2dException {

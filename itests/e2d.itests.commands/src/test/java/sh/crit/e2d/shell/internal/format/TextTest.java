@@ -54,12 +54,12 @@ class TextTest {
         alpha  8e9e05c52164694d  leader   healthy                4711  20.0 KiB  https://10.0.0.1:2380  https://10.0.0.1:2379
         -      91bc3c398fb3c146  learner  unstarted, paused         -         -  https://10.0.0.2:2380  -\
         """,
-        StatusText.of(SampleViews.running(), TextLayout.PLAIN));
+        status(SampleViews.running(), TextLayout.PLAIN));
   }
 
   @Test
   void showsAwaitedConditionsBeforeTheDetails() {
-    String text = StatusText.of(SampleViews.waiting(), TextLayout.PLAIN);
+    String text = status(SampleViews.waiting(), TextLayout.PLAIN);
     assertTrue(
         text.startsWith(
             """
@@ -128,7 +128,7 @@ class TextTest {
 
   @Test
   void wrapsLongReasonsUnderTheirLabel() {
-    String text = StatusText.of(SampleViews.running(), new TextLayout(40, false));
+    String text = status(SampleViews.running(), new TextLayout(40, false));
     assertTrue(
         text.contains(
             "state          running: voting member of\n               a cluster with quorum"),
@@ -137,12 +137,11 @@ class TextTest {
 
   @Test
   void usesColoursOnlyOnTerminals() {
-    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("dumb", 80)).contains("\u001b"));
-    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("", 80)).contains("\u001b"));
-    assertFalse(StatusText.of(SampleViews.running(), TextLayout.of("xterm", 0)).contains("\u001b"));
+    assertFalse(status(SampleViews.running(), TextLayout.of("dumb", 80)).contains("\u001b"));
+    assertFalse(status(SampleViews.running(), TextLayout.of("", 80)).contains("\u001b"));
+    assertFalse(status(SampleViews.running(), TextLayout.of("xterm", 0)).contains("\u001b"));
     assertTrue(
-        StatusText.of(SampleViews.running(), TextLayout.of("xterm", 80))
-            .contains("\u001b[32mrunning"));
+        status(SampleViews.running(), TextLayout.of("xterm", 80)).contains("\u001b[32mrunning"));
   }
 
   @Test
@@ -259,7 +258,7 @@ class TextTest {
         StatusText.of(later, "", "may hold wrong data", () -> "", screen)
             .contains("at least up to"));
     assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
-    assertTrue(StatusText.of(later, screen).contains("at least up to revision 4711\n"));
+    assertTrue(status(later, screen).contains("at least up to revision 4711\n"));
   }
 
   @Test
@@ -287,11 +286,11 @@ class TextTest {
             "state          running: voting member of a cluster with quorum",
             "other problems",
             "  - the clock of beta is ahead; set it"),
-        StatusText.of(SampleViews.running().withAilments(ailments), TextLayout.PLAIN)
+        status(SampleViews.running().withAilments(ailments), TextLayout.PLAIN)
             .lines()
             .limit(6)
             .toList());
-    String lost = StatusText.of(SampleViews.waiting().withAilments(ailments), TextLayout.PLAIN);
+    String lost = status(SampleViews.waiting().withAilments(ailments), TextLayout.PLAIN);
     assertTrue(lost.startsWith("problem        this node sees no quorum; the disk of alpha"), lost);
   }
 
@@ -310,8 +309,7 @@ class TextTest {
   @Test
   void aRestoreFollowsTheState() {
     RestoreView restore = new RestoreView("b1@9", "", Phase.APPLYING, 40, 75, 30, 10, "75 % done");
-    String text =
-        StatusText.of(SampleViews.running().withRestores(List.of(restore)), TextLayout.PLAIN);
+    String text = status(SampleViews.running().withRestores(List.of(restore)), TextLayout.PLAIN);
     assertEquals("restore        75 % done", text.lines().toList().get(2));
   }
 
@@ -322,5 +320,9 @@ class TextTest {
     String text = MembersCommand.text(List.of(member.inZone("a\u001bb"), member), TextLayout.PLAIN);
     assertEquals(
         List.of("ZONE", "a?b", "-"), text.lines().map(line -> line.replaceAll(".* ", "")).toList());
+  }
+
+  private static String status(StatusView view, TextLayout screen) {
+    return StatusText.of(view, "", "", () -> "", screen);
   }
 }
