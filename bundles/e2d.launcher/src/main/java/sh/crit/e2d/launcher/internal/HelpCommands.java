@@ -99,10 +99,13 @@ record HelpCommands(ProgramContext context) implements ProgramCommand {
 
   @Override
   public int run(Call call) throws E2dException {
+    if (call.name().equals("version")) {
+      Versions versions = Versions.of(context.around().layout());
+      return context.answer(call, versions, versions.text());
+    }
     return context.print(
         switch (call.name()) {
           case "help" -> text(context.catalog(), String.join(" ", call.arguments()));
-          case "version" -> Versions.of(context.around().layout()).format(call.json());
           case "completion" -> script(call.argument());
           default -> offers(call.arguments());
         });

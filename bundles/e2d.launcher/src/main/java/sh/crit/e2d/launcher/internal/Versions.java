@@ -1,7 +1,5 @@
 package sh.crit.e2d.launcher.internal;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,9 +18,10 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
  *
  * @param e2d of the appliance
  * @param java of the running JVM
+ * @param etcd the newest of {@code etcds}
  * @param etcds of the etcds that come with e2d, the oldest first
  */
-record Versions(String e2d, String java, List<String> etcds) {
+record Versions(String e2d, String java, String etcd, List<String> etcds) {
   private static final Pattern ETCD = Pattern.compile("etcd Version: (\\S+)");
   private static final String NONE = "none";
 
@@ -38,10 +37,9 @@ record Versions(String e2d, String java, List<String> etcds) {
   }
 
   static Versions of(ApplianceLayout layout) {
-    return new Versions(
-        own(),
-        System.getProperty("java.version"),
-        BundledEtcds.in(layout.home()).stream().map(Versions::ask).toList());
+    List<String> etcds = BundledEtcds.in(layout.home()).stream().map(Versions::ask).toList();
+    String newest = etcds.isEmpty() ? NONE : etcds.get(etcds.size() - 1);
+    return new Versions(own(), System.getProperty("java.version"), newest, etcds);
   }
 
   private static String ask(Path binary) {
@@ -57,18 +55,7 @@ record Versions(String e2d, String java, List<String> etcds) {
     }
   }
 
-  String format(boolean json) {
-    String etcd = etcds.isEmpty() ? NONE : etcds.get(etcds.size() - 1);
-    if (json) {
-      JsonObject object = new JsonObject();
-      object.addProperty("e2d", e2d);
-      object.addProperty("java", java);
-      object.addProperty("etcd", etcd);
-      JsonArray all = new JsonArray();
-      etcds.forEach(all::add);
-      object.add("etcds", all);
-      return object + System.lineSeparator();
-    }
+  String text() {
     return String.format(
         "e2d  %s%njava %s%netcd %s%n",
         e2d, java, etcds.isEmpty() ? NONE : String.join(", ", etcds));

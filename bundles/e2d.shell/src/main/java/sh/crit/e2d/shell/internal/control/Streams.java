@@ -3,13 +3,11 @@ package sh.crit.e2d.shell.internal.control;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
-import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.channels.WritableByteChannel;
 
 /**
  * A socket as two streams that can be used at the same time. In Java 17 the platform's streams of a
@@ -20,44 +18,32 @@ final class Streams {
   private Streams() {}
 
   static DataInputStream in(SocketChannel socket) {
-    InputStream raw =
-        Channels.newInputStream(
-            new ReadableByteChannel() {
-              @Override
-              public int read(ByteBuffer target) throws IOException {
-                return socket.read(target);
-              }
-
-              @Override
-              public boolean isOpen() {
-                return socket.isOpen();
-              }
-
-              @Override
-              public void close() throws IOException {
-                socket.close();
-              }
-            });
-    return new DataInputStream(new BufferedInputStream(raw));
+    return new DataInputStream(new BufferedInputStream(Channels.newInputStream(new Plain(socket))));
   }
 
   static OutputStream out(SocketChannel socket) {
-    return Channels.newOutputStream(
-        new WritableByteChannel() {
-          @Override
-          public int write(ByteBuffer source) throws IOException {
-            return socket.write(source);
-          }
+    return Channels.newOutputStream(new Plain(socket));
+  }
 
-          @Override
-          public boolean isOpen() {
-            return socket.isOpen();
-          }
+  private record Plain(SocketChannel socket) implements ByteChannel {
+    @Override
+    public int read(ByteBuffer target) throws IOException {
+      return socket.read(target);
+    }
 
-          @Override
-          public void close() throws IOException {
-            socket.close();
-          }
-        });
+    @Override
+    public int write(ByteBuffer source) throws IOException {
+      return socket.write(source);
+    }
+
+    @Override
+    public boolean isOpen() {
+      return socket.isOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
   }
 }
