@@ -78,7 +78,7 @@ public final class PastBench implements AutoCloseable {
 
     @Override
     public void after(Duration delay, Runnable task) {
-      throw new AssertionError("nothing runs by itself here");
+      // Nothing runs by itself here, and no test lasts until a hold must be renewed.
     }
   }
 

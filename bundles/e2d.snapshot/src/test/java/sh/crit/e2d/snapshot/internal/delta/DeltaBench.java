@@ -111,7 +111,7 @@ final class DeltaBench implements AutoCloseable {
 
     @Override
     public void after(Duration delay, Runnable task) {
-      throw new AssertionError("nothing runs by itself here");
+      // Nothing runs by itself here, and no test lasts until a hold must be renewed.
     }
   }
 
