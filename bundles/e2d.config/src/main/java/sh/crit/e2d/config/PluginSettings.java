@@ -68,7 +68,11 @@ public final class PluginSettings {
 
   /** Whether a value must not be shown, be it one of a plugin or of e2d. */
   public boolean isSecret(SettingChange of) {
-    return of.key().equals(Keys.PLUGIN_SETTINGS) ? isSecret(of.entry()) : of.key().hidden();
+    if (of.key().equals(Keys.PLUGIN_SETTINGS)) {
+      return isSecret(of.entry());
+    }
+    // Plugins without settings of their own take their tokens from discovery.matches.
+    return of.key().hidden() || of.entry().matches("(?i).*(token|passw|secret|credential).*");
   }
 
   /** One that nobody declares may be a secret too. */

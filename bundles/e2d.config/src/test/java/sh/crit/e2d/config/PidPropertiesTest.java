@@ -120,6 +120,7 @@ class PidPropertiesTest {
                 "keepHourlyMillis",
                 "keepDailyMillis",
                 "keepAtLeast",
+                "storeEndpoint",
                 "caKey",
                 "dataDir",
                 "clientUrl"));

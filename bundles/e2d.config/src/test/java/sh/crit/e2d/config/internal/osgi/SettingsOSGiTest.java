@@ -217,6 +217,26 @@ class SettingsOSGiTest extends PublisherFixture {
   }
 
   @Test
+  void anotherEndpointRestartsTheBackups() throws Exception {
+    start(FORMER);
+    long before = admin.getConfiguration(SNAPSHOT, "?").getChangeCount();
+
+    run("set snapshot.s3.endpoint https://other.example");
+
+    assertTrue(admin.getConfiguration(SNAPSHOT, "?").getChangeCount() > before);
+  }
+
+  @Test
+  void theWarningOfADirectChangeShowsNoToken() throws Exception {
+    start(FORMER);
+
+    put("sh.crit.e2d.etcd", "flags", "auth-token=jwt,sign-method=hidden");
+
+    String warning = publisher.warnings().get(0);
+    assertTrue(warning.endsWith("e2d config set etcd.flags.auth-token -"), warning);
+  }
+
+  @Test
   void aPluginGetsItsCheckedSettingsAndItsSecretIsShownNowhere() throws Exception {
     start("plugins: {settings: {consul: {port: 80}}}\n");
     assertTrue(publisher.warnings().get(0).contains("is not a setting of any plugin"));
