@@ -157,7 +157,7 @@ public final class ApplianceService implements ClusterManager {
     return Inquiry.start(
             RECHECK_DEADLINE, time -> parts.cluster().read(Endpoints.of(snapshot.seen()), time))
         .join()
-        .map(now -> members.of(now, adminStates(snapshot)::of))
+        .map(now -> members.of(now, status.adminStates(snapshot)::of))
         .map(again -> diagnosed(snapshot, again, MemberReport.isMajoritySilent(again)))
         .orElseGet(() -> diagnosed(snapshot, listed, false));
   }
@@ -226,17 +226,13 @@ public final class ApplianceService implements ClusterManager {
         .seen()
         .cluster()
         .value()
-        .map(c -> members.of(c, adminStates(snapshot)::of))
+        .map(c -> members.of(c, status.adminStates(snapshot)::of))
         .orElse(List.of());
   }
 
   private HealthReport.PeerRelations standing(EngineState snapshot) {
     return new HealthReport.PeerRelations(
-        adminStates(snapshot).notices(), PeerAddressCheck.problem(snapshot.seen()));
-  }
-
-  private AdminStates adminStates(EngineState snapshot) {
-    return new AdminStates(snapshot, engine.config().spec().presence().toNanos());
+        status.adminStates(snapshot).notices(), PeerAddressCheck.problem(snapshot.seen()));
   }
 
   @Override
@@ -253,7 +249,7 @@ public final class ApplianceService implements ClusterManager {
       throw new E2dException(
           ErrorCode.NO_QUORUM, "members", "", "no etcd member of this cluster is known yet");
     }
-    AdminStates adminStates = adminStates(snapshot.orElseThrow());
+    AdminStates adminStates = status.adminStates(snapshot.orElseThrow());
     List<MemberView> listed =
         members.of(parts.cluster().read(endpoints, READ_DEADLINE), adminStates::of);
     return described(snapshot.orElseThrow(), listed, ailments());

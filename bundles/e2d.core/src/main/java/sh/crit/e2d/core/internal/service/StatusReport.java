@@ -62,7 +62,8 @@ final class StatusReport {
    *     this node
    */
   StatusView of(EngineState snapshot, List<MemberView> members, boolean cutOff, boolean stopping) {
-    return view(snapshot, members, cutOff, stopping, alarms());
+    List<String> alarms = new Alarms(parts, engine.config().clientUrl()).raised();
+    return view(snapshot, members, cutOff, stopping, alarms);
   }
 
   /** Asks no etcd. */
@@ -180,7 +181,7 @@ final class StatusReport {
     return names;
   }
 
-  private AdminStates adminStates(EngineState snapshot) {
+  AdminStates adminStates(EngineState snapshot) {
     return new AdminStates(snapshot, engine.config().spec().presence().toNanos());
   }
 
@@ -251,10 +252,6 @@ final class StatusReport {
                 + " voters; "
                 + ClusterSpec.tolerance(voters, voters)
                 + "; it waits for a node to join");
-  }
-
-  private List<String> alarms() {
-    return new Alarms(parts, engine.config().clientUrl()).raised();
   }
 
   private List<String> warnings(List<String> refused, List<String> alarms) {

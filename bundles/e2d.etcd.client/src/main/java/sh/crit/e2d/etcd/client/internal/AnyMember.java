@@ -18,10 +18,6 @@ final class AnyMember {
   private final ChannelPool channels;
   private final List<String> fallback;
 
-  AnyMember(ChannelPool channels) {
-    this(channels, List.of());
-  }
-
   /**
    * Creates it.
    *

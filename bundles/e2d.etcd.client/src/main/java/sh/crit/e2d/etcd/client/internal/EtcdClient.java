@@ -60,28 +60,18 @@ public final class EtcdClient implements AutoCloseable {
    * @param pem for URLs that begin with https
    */
   public EtcdClient(PemFiles pem) {
-    this(pem, List.of());
+    this(
+        pem,
+        new EtcdUser("", ""),
+        List.of(),
+        Optional.empty(),
+        EtcdClient::quota,
+        Optional.empty());
   }
 
   /**
-   * Connects to nobody yet.
-   *
-   * @param pem for URLs that begin with https
    * @param otherwise answers reads of the cluster when no named member was reached
    */
-  EtcdClient(PemFiles pem, List<String> otherwise) {
-    this(pem, new EtcdUser("", ""), otherwise, Optional.empty(), quota());
-  }
-
-  EtcdClient(
-      PemFiles pem,
-      EtcdUser user,
-      List<String> otherwise,
-      Optional<OwnListener> listener,
-      long quota) {
-    this(pem, user, otherwise, listener, () -> quota, Optional.empty());
-  }
-
   EtcdClient(
       PemFiles pem,
       EtcdUser user,

@@ -49,7 +49,12 @@ class AuthenticationTest {
 
   private static EtcdClient client(String name, String password) {
     return new EtcdClient(
-        PemFiles.NONE, new EtcdUser(name, password), List.of(), Optional.empty(), 0);
+        PemFiles.NONE,
+        new EtcdUser(name, password),
+        List.of(),
+        Optional.empty(),
+        () -> 0,
+        Optional.empty());
   }
 
   @Test

@@ -46,7 +46,13 @@ class Etcd34Test {
 
   private final List<Server> servers = new ArrayList<>();
   private final EtcdClient client =
-      new EtcdClient(PemFiles.NONE, new EtcdUser("root", "secret"), List.of(), Optional.empty(), 0);
+      new EtcdClient(
+          PemFiles.NONE,
+          new EtcdUser("root", "secret"),
+          List.of(),
+          Optional.empty(),
+          () -> 0,
+          Optional.empty());
   private final List<Long> askedToPromote = new CopyOnWriteArrayList<>();
   private volatile String validToken = "first";
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
@@ -73,7 +75,14 @@ class EtcdClientTest {
     List<String> secured = List.of(etcd.clientUrl.replace("http:", "https:"));
 
     assertThrows(E2dException.class, () -> client.cluster().read(secured, TIME));
-    try (EtcdClient node = new EtcdClient(new PemFiles("", "", ""), List.of(etcd.clientUrl))) {
+    try (EtcdClient node =
+        new EtcdClient(
+            PemFiles.NONE,
+            new EtcdUser("", ""),
+            List.of(etcd.clientUrl),
+            Optional.empty(),
+            () -> 0,
+            Optional.empty())) {
       assertEquals(etcd.clientUrl, node.cluster().read(secured, TIME).endpoint());
     }
   }

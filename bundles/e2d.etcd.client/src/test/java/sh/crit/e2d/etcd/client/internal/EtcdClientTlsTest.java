@@ -154,7 +154,12 @@ class EtcdClientTlsTest {
             pki.caCert.toString(), pki.cert("server").toString(), pki.key("server").toString());
     try (EtcdClient client =
         new EtcdClient(
-            pem, new EtcdUser("", ""), List.of(), OwnListener.of(other, etcd.clientUrl), 0)) {
+            pem,
+            new EtcdUser("", ""),
+            List.of(),
+            OwnListener.of(other, etcd.clientUrl),
+            () -> 0,
+            Optional.empty())) {
       client.changes().watch(etcd.clientUrl, 1, TIME).close();
       for (Executable call :
           List.<Executable>of(

@@ -30,7 +30,13 @@ class FullDatabaseTest {
   private static final long QUOTA = 600_000;
 
   private final EtcdClient client =
-      new EtcdClient(PemFiles.NONE, new EtcdUser("", ""), List.of(), Optional.empty(), QUOTA);
+      new EtcdClient(
+          PemFiles.NONE,
+          new EtcdUser("", ""),
+          List.of(),
+          Optional.empty(),
+          () -> QUOTA,
+          Optional.empty());
   private RealEtcd etcd;
 
   @BeforeEach

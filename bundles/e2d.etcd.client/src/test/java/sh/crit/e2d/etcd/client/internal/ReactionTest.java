@@ -80,6 +80,11 @@ class ReactionTest {
 
   private static EtcdClient asRoot() {
     return new EtcdClient(
-        PemFiles.NONE, new EtcdUser("root", "secret"), List.of(), Optional.empty(), 0);
+        PemFiles.NONE,
+        new EtcdUser("root", "secret"),
+        List.of(),
+        Optional.empty(),
+        () -> 0,
+        Optional.empty());
   }
 }

@@ -49,7 +49,8 @@ class SnapshotStreamTest {
 
   @TempDir Path dir;
   private final ChannelPool channels = new ChannelPool(new PemFiles("", "", ""));
-  private final ContentClient client = new ContentClient(channels, new AnyMember(channels));
+  private final ContentClient client =
+      new ContentClient(channels, new AnyMember(channels, List.of()));
   private RealEtcd etcd;
 
   @BeforeEach

@@ -1,6 +1,5 @@
 package sh.crit.e2d.etcd.data.internal;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -43,10 +42,7 @@ record ConfState(Set<Long> voters, Set<Long> learners) {
 
   private static Set<Long> ids(JsonObject json, String key) {
     Set<Long> ids = new HashSet<>();
-    JsonElement values = json.get(key);
-    if (values != null && !values.isJsonNull()) {
-      values.getAsJsonArray().forEach(id -> ids.add(Long.parseUnsignedLong(id.getAsString())));
-    }
+    MemberJson.texts(json, key).forEach(id -> ids.add(Long.parseUnsignedLong(id)));
     return ids;
   }
 

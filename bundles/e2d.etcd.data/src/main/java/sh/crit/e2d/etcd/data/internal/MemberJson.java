@@ -50,7 +50,7 @@ record MemberJson(Member member, boolean promotion) {
     return value != null && !value.isJsonNull() && value.getAsBoolean();
   }
 
-  private static List<String> texts(JsonObject json, String key) {
+  static List<String> texts(JsonObject json, String key) {
     List<String> texts = new ArrayList<>();
     JsonElement values = json.get(key);
     if (values != null && !values.isJsonNull()) {

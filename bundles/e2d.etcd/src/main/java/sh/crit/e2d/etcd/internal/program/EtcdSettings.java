@@ -207,7 +207,7 @@ public record EtcdSettings(
     return value == null ? "" : value.strip();
   }
 
-  private static E2dException bad(String key, String message) {
+  static E2dException bad(String key, String message) {
     return new E2dException(ErrorCode.BAD_CONFIGURATION, "config.etcd", key, message);
   }
 }

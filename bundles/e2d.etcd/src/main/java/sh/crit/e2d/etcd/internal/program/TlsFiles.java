@@ -31,10 +31,11 @@ public record TlsFiles(String side, String caCert, String cert, String key) {
     if (cert.isEmpty() != key.isEmpty()) {
       String missing = cert.isEmpty() ? side + "Cert" : side + "Key";
       String given = cert.isEmpty() ? side + "Key" : side + "Cert";
-      throw bad(missing, missing + " is missing: " + given + " cannot be used without it");
+      throw EtcdSettings.bad(
+          missing, missing + " is missing: " + given + " cannot be used without it");
     }
     if (url.https() && cert.isEmpty()) {
-      throw bad(
+      throw EtcdSettings.bad(
           side + "Cert",
           urlKey + " is " + url + ", and https needs " + side + "Cert and " + side + "Key");
     }
@@ -104,9 +105,5 @@ public record TlsFiles(String side, String caCert, String cert, String key) {
 
   private static boolean has(String flag, List<String> all) {
     return all.stream().anyMatch(each -> each.startsWith(flag));
-  }
-
-  private static E2dException bad(String key, String message) {
-    return new E2dException(ErrorCode.BAD_CONFIGURATION, "config.etcd", key, message);
   }
 }

@@ -117,18 +117,11 @@ public final class StandbyKeys {
   }
 
   static Compare.Builder roleIs(long revision) {
-    return equal(ROLE, Compare.CompareTarget.MOD).setModRevision(revision);
+    return RevisionEncoder.equal(ROLE, Compare.CompareTarget.MOD).setModRevision(revision);
   }
 
   static Compare.Builder positionIs(Position position) {
-    return equal(POSITION, Compare.CompareTarget.VALUE).setValue(text(position));
-  }
-
-  private static Compare.Builder equal(ByteString key, Compare.CompareTarget target) {
-    return Compare.newBuilder()
-        .setKey(key)
-        .setTarget(target)
-        .setResult(Compare.CompareResult.EQUAL);
+    return RevisionEncoder.equal(POSITION, Compare.CompareTarget.VALUE).setValue(text(position));
   }
 
   static RequestOp.Builder put(Position position) {
