@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.Permissions;
 
 /** The file of {@code report}. Only its owner can read it, and it never replaces another one. */
 public record ReportFile(Path path) {
@@ -46,8 +46,7 @@ public record ReportFile(Path path) {
               Files.newByteChannel(
                   path,
                   Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                  PosixFilePermissions.asFileAttribute(
-                      PosixFilePermissions.fromString("rw-------"))));
+                  Permissions.OWNER_FILE));
       try (out) {
         out.write(content);
       } catch (IOException e) {

@@ -51,7 +51,7 @@ public final class ControlComponent {
     try {
       NodeFiles files = new NodeFiles(dataDir(config));
       builtins = new OsgiBuiltins(context, processor);
-      Gogo gogo = new Gogo((CommandProcessorImpl) processor, threadIo, builtins);
+      Gogo gogo = new Gogo((CommandProcessorImpl) processor, threadIo, builtins::install);
       server =
           ControlServer.open(files, new RequestHandlers(files, commands, gogo), Limits.DEFAULT);
     } catch (E2dException e) {

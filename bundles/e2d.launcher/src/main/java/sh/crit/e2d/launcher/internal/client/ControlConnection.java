@@ -1,16 +1,12 @@
 package sh.crit.e2d.launcher.internal.client;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +16,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.commands.SocketStreams;
 import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running appliance of a data directory. */
@@ -41,8 +38,8 @@ final class ControlConnection implements AutoCloseable {
     this.files = files;
     this.channel = channel;
     this.watch = watch;
-    this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
-    this.out = new DataOutputStream(new BufferedOutputStream(new ChannelOutput(channel)));
+    this.in = SocketStreams.in(channel);
+    this.out = new DataOutputStream(new BufferedOutputStream(SocketStreams.out(channel)));
   }
 
   /**
@@ -153,27 +150,5 @@ final class ControlConnection implements AutoCloseable {
   public void close() throws IOException {
     watch.end();
     channel.close();
-  }
-
-  /** The JDK's own stream would wait for a read in progress, and a shell reads all the time. */
-  private static final class ChannelOutput extends OutputStream {
-    private final SocketChannel channel;
-
-    ChannelOutput(SocketChannel channel) {
-      this.channel = channel;
-    }
-
-    @Override
-    public void write(int single) throws IOException {
-      write(new byte[] {(byte) single}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, length);
-      while (buffer.hasRemaining()) {
-        channel.write(buffer);
-      }
-    }
   }
 }

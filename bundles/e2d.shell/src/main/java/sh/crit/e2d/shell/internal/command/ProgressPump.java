@@ -3,6 +3,7 @@ package sh.crit.e2d.shell.internal.command;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * Passes lines of progress to their reader, on its own thread from the first line on. A reader that
@@ -31,9 +32,7 @@ final class ProgressPump implements Consumer<String>, AutoCloseable {
     }
     lines.addLast(line);
     if (thread == null) {
-      thread = new Thread(this::pump, "e2d-shell-progress");
-      thread.setDaemon(true);
-      thread.start();
+      thread = DaemonThreads.start("e2d-shell-progress", this::pump);
     }
     notifyAll();
   }

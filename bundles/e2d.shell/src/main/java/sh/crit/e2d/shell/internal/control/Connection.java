@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.commands.SocketStreams;
 
 /**
  * One client. This thread reads from it as long as it is connected, while another one runs the
@@ -33,7 +34,7 @@ final class Connection implements AutoCloseable {
     this.socket = socket;
     this.opener = opener;
     this.threads = threads;
-    this.frames = new FrameWriter(Streams.out(socket));
+    this.frames = new FrameWriter(SocketStreams.out(socket));
   }
 
   /**
@@ -45,7 +46,7 @@ final class Connection implements AutoCloseable {
   void serve(ScheduledExecutorService timer, long millis) {
     ScheduledFuture<?> deadline = timer.schedule(this::close, millis, TimeUnit.MILLISECONDS);
     try {
-      DataInputStream in = Streams.in(socket);
+      DataInputStream in = SocketStreams.in(socket);
       Request request = Request.read(in);
       if (deadline.cancel(false)) {
         frames.accept();

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 
 /**
  * Serves the node's control socket until it is closed. All its threads are daemons, because a
@@ -45,9 +46,9 @@ public final class ControlServer implements AutoCloseable {
     this.socket = socket;
     this.opener = opener;
     this.limits = limits;
-    this.timer = new ScheduledThreadPoolExecutor(1, ControlServer::daemon);
+    this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-control"));
     this.timer.setRemoveOnCancelPolicy(true);
-    this.threads = Executors.newCachedThreadPool(ControlServer::daemon);
+    this.threads = Executors.newCachedThreadPool(DaemonThreads.named("e2d-control"));
   }
 
   /**
@@ -61,12 +62,6 @@ public final class ControlServer implements AutoCloseable {
     server.threads.execute(server::acceptAll);
     LOG.info("Control socket {} is open", files.controlSocket());
     return server;
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "e2d-control");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void acceptAll() {

@@ -37,8 +37,7 @@ public final class FrameWriter {
    * nothing would report that this process is stuck.
    */
   synchronized void accept() throws IOException {
-    new Frame(Frame.OUTPUT, new byte[0]).write(out);
-    out.flush();
+    send(new Frame(Frame.OUTPUT, new byte[0]));
   }
 
   /** Lets the client change the configuration file. */
@@ -55,8 +54,7 @@ public final class FrameWriter {
   synchronized void exit(int code) throws IOException {
     if (!ended) {
       ended = true;
-      Frame.exit(code).write(out);
-      out.flush();
+      send(Frame.exit(code));
     }
   }
 

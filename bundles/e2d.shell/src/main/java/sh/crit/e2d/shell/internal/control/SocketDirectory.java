@@ -4,23 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.Permissions;
 
 /**
  * Prepares the directory of the control socket so that only its owner can access the socket. Other
  * users who can enter the directory could connect between bind and chmod.
  */
 final class SocketDirectory {
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rwx------");
-  private static final FileAttribute<Set<PosixFilePermission>> AS_OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(OWNER_ONLY);
-
   private SocketDirectory() {}
 
   /**
@@ -29,8 +21,8 @@ final class SocketDirectory {
    */
   static void prepareOwn(Path directory) throws E2dException {
     try {
-      Files.createDirectories(directory, AS_OWNER_ONLY);
-      Files.setPosixFilePermissions(directory, OWNER_ONLY);
+      Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
+      Files.setPosixFilePermissions(directory, Permissions.OWNER_DIRECTORY.value());
     } catch (IOException e) {
       throw unusable(directory, "cannot be created or made private: " + e.getMessage(), e);
     }
@@ -44,7 +36,7 @@ final class SocketDirectory {
   static void prepareShared(Path directory) throws E2dException {
     try {
       if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-        Files.createDirectory(directory, AS_OWNER_ONLY);
+        Files.createDirectory(directory, Permissions.OWNER_DIRECTORY);
       }
       if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
         throw unusable(directory, "is a link or a file; remove it", null);
@@ -52,7 +44,7 @@ final class SocketDirectory {
       if (!owner(directory).equals(ownUser())) {
         throw unusable(directory, "belongs to another user; remove it", null);
       }
-      Files.setPosixFilePermissions(directory, OWNER_ONLY);
+      Files.setPosixFilePermissions(directory, Permissions.OWNER_DIRECTORY.value());
     } catch (IOException e) {
       throw unusable(directory, "cannot be prepared: " + e.getMessage(), e);
     }

@@ -13,22 +13,16 @@ import sh.crit.e2d.shell.internal.gogo.GogoCommands;
  *
  * @param processor runs the sessions; Gogo's own class, because only that has sessions to extend
  * @param threadIo directs a command's output to its session
- * @param builtins installs Gogo's own commands
+ * @param builtins registers Gogo's own commands, such as {@code grep} and {@code each}, unless they
+ *     are registered already
  */
-public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Builtins builtins) {
+public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Runnable builtins) {
   /** The order in which commands without a scope are found: e2d's first. */
   private static final String SCOPES = "e2d:gogo:*";
 
-  /** Gogo's own commands: {@code grep}, {@code each}, {@code complete} and so on. */
-  @FunctionalInterface
-  public interface Builtins {
-    /** Registers the commands with the processor, unless they are registered already. */
-    void install();
-  }
-
   /** A new session, which the caller must close. */
   CommandSession session(InputStream in, PrintStream out, PrintStream err) {
-    builtins.install();
+    builtins.run();
     CommandSession session = new LastingSession(processor, in, out, err);
     session.put("SCOPE", SCOPES);
     if (session.get(GogoCommands.FRAMEWORK_LOG) instanceof Function log) {

@@ -16,7 +16,7 @@ import org.osgi.framework.ServiceRegistration;
  * bundle stays unstarted, because it takes over the daemon's terminal, ignores interrupts from its
  * keyboard, and loads the terminal library even if no user ever opens a shell.
  */
-public final class OsgiBuiltins implements Gogo.Builtins, AutoCloseable {
+public final class OsgiBuiltins implements AutoCloseable {
   private static final String SCOPE = "gogo";
 
   private final BundleContext context;
@@ -29,7 +29,6 @@ public final class OsgiBuiltins implements Gogo.Builtins, AutoCloseable {
   }
 
   /** Does nothing if Gogo's JLine bundle was started after all and has registered them. */
-  @Override
   public synchronized void install() {
     if (!registrations.isEmpty() || context.getServiceReference(Shell.class) != null) {
       return;

@@ -6,9 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.felix.gogo.jline.Shell;
@@ -21,6 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.TerminalInfo;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -39,8 +38,6 @@ public final class ShellConversation implements Conversation {
   private static final String PROFILE = "e2d_profile";
 
   private static final int MAX_LINES = 1_000;
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
 
   private static final String GREETING =
       "e2d shell: help lists the commands, Tab completes them, exit or Ctrl-D leaves.";
@@ -72,7 +69,8 @@ public final class ShellConversation implements Conversation {
   @Override
   public int run() throws IOException, InterruptedException {
     PrintStream printer = new PrintStream(terminal.output(), true, StandardCharsets.UTF_8);
-    ExecutorService asking = Executors.newSingleThreadExecutor(ShellConversation::daemon);
+    ExecutorService asking =
+        Executors.newSingleThreadExecutor(DaemonThreads.named("e2d-shell-prompt"));
     try (terminal;
         CommandSession opened = gogo.session(terminal.input(), printer, printer)) {
       session = opened;
@@ -136,16 +134,10 @@ public final class ShellConversation implements Conversation {
 
   private static void create(Path path) throws IOException {
     try {
-      Files.createFile(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      Files.createFile(path, Permissions.OWNER_FILE);
     } catch (FileAlreadyExistsException e) {
-      Files.setPosixFilePermissions(path, OWNER_ONLY);
+      Files.setPosixFilePermissions(path, Permissions.OWNER_FILE.value());
     }
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "e2d-shell-prompt");
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import sh.crit.e2d.commands.SocketStreams;
 
 /** A client of the control socket that uses the protocol byte by byte. */
 public final class Client implements AutoCloseable {
@@ -27,8 +28,8 @@ public final class Client implements AutoCloseable {
   public Client(Path path) throws IOException {
     socket = SocketChannel.open(StandardProtocolFamily.UNIX);
     socket.connect(UnixDomainSocketAddress.of(path));
-    in = Streams.in(socket);
-    out = new DataOutputStream(Streams.out(socket));
+    in = SocketStreams.in(socket);
+    out = new DataOutputStream(SocketStreams.out(socket));
   }
 
   public static Reply run(Path path, boolean json, String... arguments) throws IOException {

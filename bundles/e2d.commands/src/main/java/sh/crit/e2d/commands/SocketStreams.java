@@ -1,4 +1,4 @@
-package sh.crit.e2d.shell.internal.control;
+package sh.crit.e2d.commands;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -14,14 +14,14 @@ import java.nio.channels.SocketChannel;
  * SocketChannel share one lock, so a thread that waits to read would block all writers. The
  * platform does not recognise these wrappers as sockets and takes no lock.
  */
-final class Streams {
-  private Streams() {}
+public final class SocketStreams {
+  private SocketStreams() {}
 
-  static DataInputStream in(SocketChannel socket) {
+  public static DataInputStream in(SocketChannel socket) {
     return new DataInputStream(new BufferedInputStream(Channels.newInputStream(new Plain(socket))));
   }
 
-  static OutputStream out(SocketChannel socket) {
+  public static OutputStream out(SocketChannel socket) {
     return Channels.newOutputStream(new Plain(socket));
   }
 
