@@ -25,7 +25,6 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
@@ -63,23 +62,11 @@ import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
       "--adopt: also renews certificates of another authority, and so lets their holders in"
     })
 @CommandSpec(name = "certs remember")
-final class CertificateCommands implements ProgramCommand {
+record CertificateCommands(ProgramContext context) implements ProgramCommand {
   private static final int MAX_BYTES = 1 << 20;
 
   /** Longer chains do not occur, and a file may end with all authorities of a system. */
   private static final int MAX_CHAIN = 6;
-
-  private final ProcessEnvironment around;
-  private final ConfigurationChecker checker;
-  private final ProgramContext context;
-  private final RemoteCommands remote;
-
-  CertificateCommands(ProgramContext context) {
-    this.around = context.around();
-    this.checker = context.checker();
-    this.context = context;
-    this.remote = new RemoteCommands(context);
-  }
 
   @Override
   public int run(Call call) throws E2dException, InterruptedException {
@@ -96,11 +83,11 @@ final class CertificateCommands implements ProgramCommand {
       throw usage("e2d certs issue takes --print or --dir, not both");
     }
     ConfigurationChoice choice = context.choice(call);
-    Path directory = around.resolve(call.flag("--dir").orElse(""));
+    Path directory = context.around().resolve(call.flag("--dir").orElse(""));
     Terms terms = terms(call, choice, directory);
     KeyType keys =
         call.flag("--keys").filter("rsa"::equals).isPresent() ? KeyType.RSA : KeyType.ECDSA;
-    try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
+    try (CryptoLibrary library = CryptoLibrary.open(context.around().layout())) {
       Signed made =
           library
               .issuer()
@@ -116,11 +103,11 @@ final class CertificateCommands implements ProgramCommand {
   private int renew(Call call) throws E2dException {
     boolean piped = isPiped(call);
     ConfigurationChoice choice = context.choice(call);
-    List<Path> files = call.arguments().stream().map(around::resolve).distinct().toList();
+    List<Path> files = call.arguments().stream().map(context.around()::resolve).distinct().toList();
     Terms terms = terms(call, choice, files.get(0).resolveSibling(".").normalize());
     JsonArray results = new JsonArray();
     StringBuilder text = new StringBuilder();
-    try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
+    try (CryptoLibrary library = CryptoLibrary.open(context.around().layout())) {
       CertificateIssuer issuer = library.issuer();
       for (Signed each :
           piped ? List.of(issuer.renew(terms, input())) : issuer.renew(terms, files)) {
@@ -136,8 +123,9 @@ final class CertificateCommands implements ProgramCommand {
       PemFile file =
           isPiped(call)
               ? PemFile.of(Path.of("standard input"), input())
-              : PemFile.read(around.resolve(call.arguments().get(0)));
-      return remote.ask(new Call(call.name(), List.of(word(file.chain())), call.flags()));
+              : PemFile.read(context.around().resolve(call.arguments().get(0)));
+      return new RemoteCommands(context)
+          .ask(new Call(call.name(), List.of(word(file.chain())), call.flags()));
     } catch (IOException | GeneralSecurityException e) {
       throw unreadable(e);
     }
@@ -147,14 +135,14 @@ final class CertificateCommands implements ProgramCommand {
   private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
     Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
     boolean adopt = call.has("--adopt");
-    Path directory = call.flag("--ca").map(around::resolve).orElse(beside);
+    Path directory = call.flag("--ca").map(context.around()::resolve).orElse(beside);
     Terms local = new Terms(directory.resolve("ca.crt"), directory.resolve("ca.key"), life, adopt);
     if (call.has("--ca")) {
       return local;
     }
     // The configuration comes first: kubeadm keeps the authority of Kubernetes beside its
     // certificate for etcd.
-    Configuration node = checker.check(choice).configuration();
+    Configuration node = context.checker().check(choice).configuration();
     if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {
       return new Terms(
           node.get(Keys.CA_CERT).orElseThrow(), node.get(Keys.CA_KEY).orElseThrow(), life, adopt);
@@ -198,7 +186,7 @@ final class CertificateCommands implements ProgramCommand {
     String reason;
     try {
       List<String> words = List.of("certs", "remember", word(List.of(signed.certificate())));
-      if (new ControlClient(checker.files(choice)).call(words, true, answer, notes)
+      if (new ControlClient(context.checker().files(choice)).call(words, true, answer, notes)
           == ProgramContext.SUCCESS) {
         notes.toString(UTF_8).lines().forEach(context::warn);
         if (!signed.key().isEmpty()
@@ -258,7 +246,7 @@ final class CertificateCommands implements ProgramCommand {
 
   private byte[] input() throws E2dException {
     try {
-      byte[] content = around.in().readNBytes(MAX_BYTES);
+      byte[] content = context.around().in().readNBytes(MAX_BYTES);
       if (content.length == 0) {
         throw usage(
             "standard input is empty; kubectl exec and docker exec pass it on only with -i");

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
+import sh.crit.e2d.config.ConfigurationLoader;
+import sh.crit.e2d.config.Conversion;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
@@ -43,8 +44,8 @@ record ConfigurationCommands(ProgramContext context) implements ProgramCommand {
   }
 
   private int convert(Call call) throws E2dException {
-    ConfigurationChecker.Converted converted = context.checker().convert(context.choice(call));
-    converted.warnings().forEach(context::warn);
+    Conversion converted = ConfigurationLoader.convert(LibraryChecker.source(context.choice(call)));
+    converted.warnings().forEach(warning -> context.warn(warning.toString()));
     return context.answer(call, Map.of("document", converted.document()), converted.document());
   }
 }

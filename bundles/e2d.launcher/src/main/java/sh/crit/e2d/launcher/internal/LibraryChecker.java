@@ -68,12 +68,6 @@ final class LibraryChecker implements ConfigurationChecker {
         : PluginSettings.in(layout.plugins());
   }
 
-  @Override
-  public Converted convert(ConfigurationChoice choice) throws E2dException {
-    Conversion conversion = ConfigurationLoader.convert(source(choice));
-    return new Converted(conversion.document(), lines(conversion.warnings()));
-  }
-
   private static List<String> lines(List<ConfigurationProblem> problems) {
     return problems.stream().map(ConfigurationProblem::toString).toList();
   }
@@ -210,16 +204,6 @@ final class LibraryChecker implements ConfigurationChecker {
       return client.tls()
           ? Optional.empty()
           : Optional.of(new InetSocketAddress(client.bindHost(), client.port()));
-    }
-
-    @Override
-    public String discoveryType() {
-      return loaded.configuration().get(Keys.DISCOVERY_TYPE);
-    }
-
-    @Override
-    public boolean caKey() {
-      return loaded.configuration().certificates().caKey().isPresent();
     }
 
     @Override

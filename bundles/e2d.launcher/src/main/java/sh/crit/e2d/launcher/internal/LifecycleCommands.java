@@ -7,15 +7,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.StopReport.Pids;
 import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
-import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataDisks;
-import sh.crit.e2d.launcher.internal.node.Detacher;
 import sh.crit.e2d.launcher.internal.node.EtcdFirst;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 import sh.crit.e2d.launcher.internal.node.NamedPeers;
 import sh.crit.e2d.launcher.internal.node.NodeRun;
+import sh.crit.e2d.launcher.internal.node.Readiness;
 import sh.crit.e2d.launcher.internal.node.StartChecks;
 import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.launcher.internal.node.Starter;
@@ -44,19 +43,9 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     summary = "stops only the appliance; etcd keeps serving until the next start",
     section = Section.NODE)
 @CommandSpec(name = "train")
-final class LifecycleCommands implements ProgramCommand {
+record LifecycleCommands(ProgramContext context) implements ProgramCommand {
   /** A temporary failure (EX_TEMPFAIL), after which service managers start e2d again at once. */
   private static final int DETACHED = 75;
-
-  private final ProcessEnvironment around;
-  private final ConfigurationChecker checker;
-  private final ProgramContext context;
-
-  LifecycleCommands(ProgramContext context) {
-    this.around = context.around();
-    this.checker = context.checker();
-    this.context = context;
-  }
 
   @Override
   public int run(Call call) throws E2dException, InterruptedException {
@@ -73,7 +62,7 @@ final class LifecycleCommands implements ProgramCommand {
   private int runNode(Call call) throws E2dException, InterruptedException {
     ConfigurationChoice choice = context.choice(call);
     context.becomeNode();
-    Checked node = checker.check(choice);
+    Checked node = context.checker().check(choice);
     boolean waited = false;
     while (context.disks(node.files()).awaited().isPresent()) {
       DataDisks disks = context.disks(node.files());
@@ -81,18 +70,19 @@ final class LifecycleCommands implements ProgramCommand {
         return ProgramContext.SUCCESS;
       }
       waited = true;
-      node = checker.check(choice);
+      node = context.checker().check(choice);
     }
-    EtcdFirst first = new EtcdFirst(around.layout().home(), choice, around.environment());
+    EtcdFirst first =
+        new EtcdFirst(context.around().layout().home(), choice, context.around().environment());
     first.start(
         node.files(),
-        new NamedPeers(around.layout(), Versions.own(), node.configuration())::areOnly);
+        new NamedPeers(context.around().layout(), Versions.own(), node.configuration())::areOnly);
     if (StartWait.ownName(node).isPresent()) {
       if (!awaitOwnName(node.files(), choice)) {
         return ProgramContext.SUCCESS;
       }
       waited = true;
-      node = checker.check(choice);
+      node = context.checker().check(choice);
     }
     boolean background = call.has("--background");
     if (!background || waited) {
@@ -102,17 +92,17 @@ final class LifecycleCommands implements ProgramCommand {
       StartChecks.require(node.files());
     }
     context.disks(node.files()).remember();
-    LaunchLogging.appliance(around.layout(), background ? node.files().logs() : null);
+    LaunchLogging.appliance(context.around().layout(), background ? node.files().logs() : null);
     first.report();
-    NodeRun.End end = new NodeRun(around.layout(), Versions.own()).run(node, choice);
-    return end == NodeRun.End.DETACHED ? DETACHED : ProgramContext.SUCCESS;
+    boolean detached = new NodeRun(context.around().layout(), Versions.own()).run(node, choice);
+    return detached ? DETACHED : ProgramContext.SUCCESS;
   }
 
   /** The configuration is read again each time, so that a correction of it ends the wait too. */
   private boolean awaitOwnName(NodeFiles files, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     return new StartWait(files, context.disks(files))
-        .await(() -> StartWait.ownName(checker.check(choice)), context::say);
+        .await(() -> StartWait.ownName(context.checker().check(choice)), context::say);
   }
 
   private int start(Call call) throws E2dException, InterruptedException {
@@ -120,10 +110,10 @@ final class LifecycleCommands implements ProgramCommand {
     if (choice.text().isPresent()) {
       throw usage("start cannot read standard input; use e2d run -c -, or start -c FILE");
     }
-    Checked node = checker.check(choice);
+    Checked node = context.checker().check(choice);
     DataDisks disks = context.disks(node.files());
-    Starter starter = new Starter(around.layout(), node.files(), disks, context::say);
-    Optional<Starter.Outcome> running = starter.alreadyRunning();
+    Starter starter = new Starter(context.around().layout(), node.files(), disks, context::say);
+    Optional<Readiness> running = starter.alreadyRunning();
     boolean late = disks.awaited().isPresent();
     if (running.isEmpty()) {
       if (!late && StartWait.ownName(node).isEmpty()) {
@@ -139,9 +129,9 @@ final class LifecycleCommands implements ProgramCommand {
                           + " cannot be saved as the default here, so every command needs -c "
                           + file));
     }
-    Starter.Outcome outcome = running.isPresent() ? running.get() : starter.start(choice, late);
-    String text = running.isPresent() ? "already started: " + outcome.text() : outcome.text();
-    around.out().println(call.json() ? outcome.json() : text);
+    Readiness outcome = running.isPresent() ? running.get() : starter.start(choice, late);
+    String text = running.isPresent() ? "already started: " + outcome.report() : outcome.report();
+    context.around().out().println(call.json() ? outcome.json() : text);
     return outcome.serves() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
   }
 
@@ -151,21 +141,21 @@ final class LifecycleCommands implements ProgramCommand {
   }
 
   private int stop(Call call) throws E2dException, InterruptedException {
-    NodeFiles files = checker.files(context.choice(call));
+    NodeFiles files = context.checker().files(context.choice(call));
     Stopper.Stopped stopped = new Stopper(files).stop();
     return context.answer(call, new Pids(stopped, files), StopReport.of(stopped, files) + "\n");
   }
 
   private int detach(Call call) throws E2dException, InterruptedException {
-    NodeFiles files = checker.files(context.choice(call));
-    Stopper.Stopped ended = new Detacher(files).detach();
+    NodeFiles files = context.checker().files(context.choice(call));
+    Stopper.Stopped ended = new Stopper(files).detach();
     return context.answer(call, new Pids(ended, files), StopReport.ofDetached(ended, files) + "\n");
   }
 
   /** Records which classes a start needs, when the appliance is installed. */
   private int train() throws E2dException, InterruptedException {
-    LaunchLogging.appliance(around.layout(), null);
-    new ArchiveTraining(around.layout(), Versions.own()).run(checker);
+    LaunchLogging.appliance(context.around().layout(), null);
+    new ArchiveTraining(context.around().layout(), Versions.own()).run(context.checker());
     return ProgramContext.SUCCESS;
   }
 }

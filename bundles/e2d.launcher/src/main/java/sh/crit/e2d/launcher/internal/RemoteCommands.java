@@ -26,10 +26,9 @@ import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
-import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.launcher.internal.node.Readiness;
 import sh.crit.e2d.launcher.internal.node.StartWait;
-import sh.crit.e2d.launcher.internal.node.Starter;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
@@ -43,17 +42,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     flags = "-t, --timeout SECONDS: timeout for the node's answer (10, then 60)")
 @CommandSpec(name = "report")
 @CommandSpec(name = "upgrade")
-final class RemoteCommands implements ProgramCommand {
-  private final ProcessEnvironment around;
-  private final ConfigurationChecker checker;
-  private final ProgramContext context;
-
-  RemoteCommands(ProgramContext context) {
-    this.around = context.around();
-    this.checker = context.checker();
-    this.context = context;
-  }
-
+record RemoteCommands(ProgramContext context) implements ProgramCommand {
   @Override
   public int run(Call call) throws E2dException {
     return switch (call.name()) {
@@ -66,18 +55,18 @@ final class RemoteCommands implements ProgramCommand {
 
   private int shell(Call call) throws E2dException {
     ConfigurationChoice choice = context.choice(call);
-    NodeFiles files = checker.files(choice);
+    NodeFiles files = context.checker().files(choice);
     Call.Editor editor =
         ConfigurationFile.forShell(
-            LibraryChecker.source(choice), around.environment(), isOwn(files));
+            LibraryChecker.source(choice), context.around().environment(), isOwn(files));
     ClientTimeouts timeout = timeout(call, context.catalog());
     boolean typed = call.arguments().isEmpty();
-    if (typed && around.keyboard() && around.screen()) {
+    if (typed && context.around().keyboard() && context.around().screen()) {
       return new ShellClient(files, timeout, editor).run();
     }
     String lines = typed ? context.standardInput() : String.join(" ", call.arguments());
-    return new ControlClient(files, timeout, around.screen(), editor)
-        .line(lines, call.json(), around.out(), around.err());
+    return new ControlClient(files, timeout, context.around().screen(), editor)
+        .line(lines, call.json(), context.around().out(), context.around().err());
   }
 
   /**
@@ -100,18 +89,19 @@ final class RemoteCommands implements ProgramCommand {
   }
 
   int ask(Call call) throws E2dException {
-    return ask(call, checker.files(context.choice(call)));
+    return ask(call, context.checker().files(context.choice(call)));
   }
 
   int ask(Call call, NodeFiles files) throws E2dException {
     try {
-      OutputStream out = call.has("--follow") ? untilUnread(around.out()) : around.out();
-      return client(call, files).call(words(call), call.json(), out, around.err());
+      OutputStream out =
+          call.has("--follow") ? untilUnread(context.around().out()) : context.around().out();
+      return client(call, files).call(words(call), call.json(), out, context.around().err());
     } catch (E2dException e) {
-      if (call.has("--follow") && around.out().checkError()) {
+      if (call.has("--follow") && context.around().out().checkError()) {
         return ProgramContext.SUCCESS;
       }
-      Optional<Starter.Outcome> waiting =
+      Optional<Readiness> waiting =
           e.code() == ErrorCode.NOT_RUNNING
               ? new StartWait(files, context.disks(files)).status()
               : Optional.empty();
@@ -125,7 +115,7 @@ final class RemoteCommands implements ProgramCommand {
         throw new E2dException(
             ErrorCode.UNREACHABLE, "client.connect", files.dataDir().toString(), why, e);
       }
-      around.out().println(call.json() ? waiting.get().json() : waiting.get().text());
+      context.around().out().println(call.json() ? waiting.get().json() : waiting.get().report());
       return ProgramContext.DEGRADED;
     }
   }
@@ -145,32 +135,37 @@ final class RemoteCommands implements ProgramCommand {
 
   /** This process writes the file, because the node has other rights and another directory. */
   private int report(Call call) throws E2dException {
-    ControlClient client = client(call, checker.files(context.choice(call)));
+    ControlClient client = client(call, context.checker().files(context.choice(call)));
     ReportFile file =
         ReportFile.at(
-            around.resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
+            context.around().resolve(call.arguments().isEmpty() ? "." : call.arguments().get(0)),
             Instant.now());
     List<String> words = List.of(call.name(), file.path().toString());
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    int exitCode = client.call(words, call.json(), answer, around.err(), archive);
+    int exitCode = client.call(words, call.json(), answer, context.around().err(), archive);
     if (archive.size() > 0) {
       file.write(archive.toByteArray());
     }
-    around.out().writeBytes(answer.toByteArray());
-    around.out().flush();
+    context.around().out().writeBytes(answer.toByteArray());
+    context.around().out().flush();
     return exitCode;
   }
 
   private ControlClient client(Call call, NodeFiles files) throws E2dException {
-    return new ControlClient(files, timeout(call, context.catalog()), around.screen());
+    return new ControlClient(
+        files, timeout(call, context.catalog()), context.around().screen(), Call.Editor.NONE);
   }
 
   /** Its argument is a path unless it is a version. */
   private int upgrade(Call call) throws E2dException {
     List<String> etcd =
         call.arguments().stream()
-            .map(word -> Order.Upgrade.isVersion(word) ? word : around.resolve(word).toString())
+            .map(
+                word ->
+                    Order.Upgrade.isVersion(word)
+                        ? word
+                        : context.around().resolve(word).toString())
             .toList();
     return ask(new Call(call.name(), etcd, call.flags()));
   }
@@ -206,7 +201,7 @@ final class RemoteCommands implements ProgramCommand {
 
   private String placed(String name, String value) {
     return Flag.isPath(name) && !value.startsWith(Call.CONTENT)
-        ? around.resolve(value).toString()
+        ? context.around().resolve(value).toString()
         : value;
   }
 
@@ -218,7 +213,8 @@ final class RemoteCommands implements ProgramCommand {
   static ClientTimeouts timeout(Call call, CommandCatalog catalog) {
     Declaration command = catalog.find(call.name()).orElseThrow();
     if (call.has("--timeout")) {
-      return ClientTimeouts.of(Duration.ofSeconds(Long.parseLong(call.value("--timeout"))));
+      Duration each = Duration.ofSeconds(Long.parseLong(call.value("--timeout")));
+      return new ClientTimeouts(each, each);
     } else if (call.has("--confirm")
         && takes(command, "--without-backup")
         && !call.has("--without-backup")) {

@@ -52,7 +52,7 @@ record StandaloneCommands(ProgramContext context) implements ProgramCommand {
           call.has("--timeout")
               ? RemoteCommands.timeout(call, context.catalog())
               : ClientTimeouts.WORK;
-      return new ControlClient(run.files(), time, around.screen())
+      return new ControlClient(run.files(), time, around.screen(), Call.Editor.NONE)
           .call(remote.words(call), call.json(), around.out(), around.err());
     }
   }

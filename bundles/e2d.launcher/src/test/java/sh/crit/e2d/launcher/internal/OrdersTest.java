@@ -177,11 +177,6 @@ class OrdersTest {
     }
 
     @Override
-    public Converted convert(ConfigurationChoice choice) {
-      throw new IllegalStateException("an order writes no configuration");
-    }
-
-    @Override
     public NodeFiles files(ConfigurationChoice choice) {
       return node;
     }

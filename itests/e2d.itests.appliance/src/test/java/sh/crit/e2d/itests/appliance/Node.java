@@ -28,6 +28,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.testkit.room.Booking;
 
 /** One appliance on one loopback address, controlled by its commands like a user does. */
@@ -264,7 +265,7 @@ final class Node implements AutoCloseable {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try {
       int exit =
-          new ControlClient(files(), ClientTimeouts.ORDER, false)
+          new ControlClient(files(), ClientTimeouts.ORDER, false, Call.Editor.NONE)
               .call(List.of(command), true, out, err);
       return new Commands.Result(
           exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -21,11 +21,6 @@ public record ClientTimeouts(Duration taken, Duration answered) {
   /** For work with much data, which reports its progress. */
   public static final ClientTimeouts WORK = USUAL.untilAnswered();
 
-  /** The timeout that the user has chosen, for each of the two parts. */
-  public static ClientTimeouts of(Duration each) {
-    return new ClientTimeouts(each, each);
-  }
-
   /** For work that takes long and must not be interrupted. */
   ClientTimeouts untilAnswered() {
     return new ClientTimeouts(taken, Duration.ZERO);

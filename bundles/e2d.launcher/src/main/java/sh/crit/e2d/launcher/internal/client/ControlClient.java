@@ -41,12 +41,8 @@ public final class ControlClient {
    * @param files of the node to talk to
    * @param timeout how long to wait for an answer
    * @param screen whether answers go to a terminal with colours
+   * @param editor for commands that may change the configuration file
    */
-  public ControlClient(NodeFiles files, ClientTimeouts timeout, boolean screen) {
-    this(files, timeout, screen, Call.Editor.NONE);
-  }
-
-  /** The same for commands that may change the configuration file. */
   public ControlClient(
       NodeFiles files, ClientTimeouts timeout, boolean screen, Call.Editor editor) {
     this(files, timeout, screen, true, editor);

@@ -122,12 +122,7 @@ final class SocketDiagnosis {
     try {
       return NodeProcesses.recordedAppliance(files);
     } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          "client.connect",
-          files.appliancePid().toString(),
-          files.appliancePid() + " cannot be read: " + e.getMessage(),
-          e);
+      throw NodeProcesses.unreadable("client.connect", files.appliancePid(), e);
     }
   }
 }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.Manifest;
@@ -57,9 +56,7 @@ public final class SystemPackages {
     } catch (IOException e) {
       throw new UncheckedIOException("the class path cannot be read", e);
     }
-    StringJoiner joined = new StringJoiner(",");
-    exports.values().forEach(joined::add);
-    return joined.toString();
+    return String.join(",", exports.values());
   }
 
   private static String symbolicName(Attributes manifest) {

@@ -7,14 +7,12 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -23,9 +21,6 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
  * process ID for messages.
  */
 public final class ApplianceLock implements AutoCloseable {
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rwx------");
-
   private final NodeFiles files;
   private final FileChannel channel;
 
@@ -104,10 +99,10 @@ public final class ApplianceLock implements AutoCloseable {
   /** Only the owner has access, which etcd requires for its data directory too. */
   static void createDirectories(NodeFiles files) throws IOException {
     if (!Files.isDirectory(files.dataDir())) {
-      Files.createDirectories(files.dataDir(), PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      Files.createDirectories(files.dataDir(), Permissions.OWNER_DIRECTORY);
     }
     Files.createDirectories(files.home());
-    Files.setPosixFilePermissions(files.home(), OWNER_ONLY);
+    Files.setPosixFilePermissions(files.home(), Permissions.OWNER_DIRECTORY.value());
   }
 
   private static FileLock lock(NodeFiles files, FileChannel channel)

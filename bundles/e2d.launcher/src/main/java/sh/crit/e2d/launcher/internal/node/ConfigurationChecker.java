@@ -17,26 +17,11 @@ public interface ConfigurationChecker {
   Checked check(ConfigurationChoice choice) throws E2dException;
 
   /**
-   * Converts a configuration to the newest version; comments are lost.
-   *
-   * @throws E2dException BAD_CONFIGURATION, one line for each unknown key
-   */
-  Converted convert(ConfigurationChoice choice) throws E2dException;
-
-  /**
    * The data directory of a configuration. Other mistakes in it do not matter.
    *
    * @throws E2dException BAD_CONFIGURATION if the directory cannot be determined
    */
   NodeFiles files(ConfigurationChoice choice) throws E2dException;
-
-  /**
-   * A configuration in its newest version.
-   *
-   * @param document its text
-   * @param warnings notes on the previous version, one line each
-   */
-  record Converted(String document, List<String> warnings) {}
 
   /** A valid configuration. */
   interface Checked {
@@ -49,14 +34,8 @@ public interface ConfigurationChecker {
     /** The client address of etcd; empty if it uses TLS. */
     Optional<InetSocketAddress> plainClient();
 
-    /** Whether the node has the key of the certificate authority, so that gossip is secured. */
-    boolean caKey();
-
     /** Whether etcd may have to wait for the store: for a backup, or to learn of a takeover. */
     boolean needsBackups();
-
-    /** Its {@code discovery.type}. */
-    String discoveryType();
 
     /** One of the node's own names that does not resolve now, if there is one. */
     Optional<String> unresolvedName();

@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
@@ -43,31 +44,23 @@ public final class NodeRun {
     this.version = version;
   }
 
-  /** How a run ended. */
-  public enum End {
-    /** With its etcd, or because the framework was stopped from inside. */
-    STOPPED,
-    /** Without its etcd, which keeps serving until the next appliance adopts it. */
-    DETACHED
-  }
-
   /**
    * Runs until it is stopped. The configuration was checked before.
    *
+   * @return whether it was detached: its etcd keeps serving until the next appliance adopts it
    * @throws E2dException if the appliance cannot start, or etcd did not stop with it
    */
   @SuppressWarnings("try") // The lock only has to be held.
-  public End run(ConfigurationChecker.Checked node, ConfigurationChoice choice)
+  public boolean run(ConfigurationChecker.Checked node, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
     try (ApplianceLock lock = ApplianceLock.acquire(files)) {
       Mode mode = node.configuration().isCompanion() ? Mode.COMPANION : Mode.NODE;
-      Assembly assembly = features(node).read(mode);
+      String discovery = node.configuration().get(Keys.DISCOVERY_TYPE);
+      Assembly assembly = features(node, discovery).read(mode);
       FrameworkHost host =
           new FrameworkHost(
-              files.cache(),
-              properties(files, choice, assembly),
-              available(layout, node.discoveryType()));
+              files.cache(), properties(files, choice, assembly), available(layout, discovery));
       OrderlyStop stop = new OrderlyStop(host, new OrphanedEtcd(files), mode == Mode.NODE);
       Signals.register("TERM", () -> stop.request("SIGTERM"));
       Signals.register("INT", () -> stop.request("SIGINT"));
@@ -87,7 +80,7 @@ public final class NodeRun {
       host.awaitStop(0);
       stop.finish();
       LOG.info("e2d has stopped{}", etcdThatStays(files));
-      return stop.detached() ? End.DETACHED : End.STOPPED;
+      return stop.detached();
     } catch (IOException e) {
       throw new E2dException(
           ErrorCode.STORAGE_UNUSABLE,
@@ -98,8 +91,9 @@ public final class NodeRun {
     }
   }
 
-  private FeatureReader features(ConfigurationChecker.Checked node) {
-    return new FeatureReader(layout, node.caKey(), node.needsBackups(), node.discoveryType());
+  private FeatureReader features(ConfigurationChecker.Checked node, String discovery) {
+    boolean caKey = node.configuration().certificates().caKey().isPresent();
+    return new FeatureReader(layout, caKey, node.needsBackups(), discovery);
   }
 
   /** A damaged index must not keep a node with data from serving. */

@@ -45,12 +45,7 @@ public final class OrphanedEtcd {
       return NodeProcesses.recordedEtcd(files)
           .or(() -> NodeProcesses.etcds(files).stream().findFirst());
     } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          "launcher.stop",
-          files.etcdPid().toString(),
-          files.etcdPid() + " cannot be read: " + e.getMessage(),
-          e);
+      throw NodeProcesses.unreadable("launcher.stop", files.etcdPid(), e);
     }
   }
 

@@ -27,7 +27,7 @@ import sh.crit.e2d.launcher.internal.client.ControlClient;
  * @param waitingFor what must happen before it continues
  * @param warnings what may be the cause, such as a port that another process has
  */
-record Readiness(
+public record Readiness(
     String json,
     String node,
     String state,
@@ -82,7 +82,7 @@ record Readiness(
   }
 
   /** Whether clients are served. */
-  boolean serves() {
+  public boolean serves() {
     return state.equalsIgnoreCase("running");
   }
 
@@ -157,7 +157,7 @@ record Readiness(
   }
 
   /** The text for the end of a start: of a node that does not serve also the warnings. */
-  String report() {
+  public String report() {
     StringBuilder report = new StringBuilder(text());
     if (!serves()) {
       warnings.forEach(

@@ -96,11 +96,7 @@ public final class StartWait {
   }
 
   /** The status of an appliance that waits. */
-  public Optional<Starter.Outcome> status() {
-    return readiness().map(Starter.Outcome::of);
-  }
-
-  Optional<Readiness> readiness() {
+  public Optional<Readiness> status() {
     if (NodeProcesses.waiting(files).isEmpty()) {
       return Optional.empty();
     }

@@ -44,12 +44,8 @@ public final class Starter {
   }
 
   /** The status of an appliance that already runs. */
-  public Optional<Outcome> alreadyRunning() throws E2dException {
-    return ask().map(Outcome::of);
-  }
-
-  private Optional<Readiness> ask() throws E2dException {
-    return Readiness.ask(client).or(new StartWait(files, disks)::readiness);
+  public Optional<Readiness> alreadyRunning() throws E2dException {
+    return Readiness.ask(client).or(new StartWait(files, disks)::status);
   }
 
   /**
@@ -59,20 +55,20 @@ public final class Starter {
    * @return the state that it reached
    * @throws E2dException if the appliance exited, with its last output and its exit code
    */
-  public Outcome start(ConfigurationChoice choice, boolean late)
+  public Readiness start(ConfigurationChoice choice, boolean late)
       throws E2dException, InterruptedException {
     Process process = launch(choice, late);
     String appliance = "the appliance (process " + process.pid() + ")";
     StartMonitor watch = new StartMonitor(say, System.nanoTime());
     StartWork work = new StartWork(process.toHandle());
     while (!process.waitFor(watch.pause(System.nanoTime()).toNanos(), TimeUnit.NANOSECONDS)) {
-      Optional<Readiness> now = ask();
+      Optional<Readiness> now = alreadyRunning();
       if (now.isPresent()) {
         if (work.advances(now.get(), System.nanoTime())) {
           watch.progressed(System.nanoTime());
         }
         if (watch.isOver(now.get(), System.nanoTime())) {
-          return Outcome.of(now.get());
+          return now.get();
         }
       } else if (watch.isSilentTooLong(appliance + " is starting", System.nanoTime())) {
         throw new E2dException(
@@ -159,18 +155,5 @@ public final class Starter {
             ? ErrorCode.BAD_CONFIGURATION
             : ErrorCode.FAILED;
     return new E2dException(code, "launcher.start", files.dataDir().toString(), message);
-  }
-
-  /**
-   * The result of a start.
-   *
-   * @param serves whether clients are served
-   * @param text for the operator
-   * @param json the whole status
-   */
-  public record Outcome(boolean serves, String text, String json) {
-    static Outcome of(Readiness readiness) {
-      return new Outcome(readiness.serves(), readiness.report(), readiness.json());
-    }
   }
 }

@@ -1,20 +1,26 @@
 package sh.crit.e2d.launcher.internal.node;
 
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Stops a node: its etcd, then its appliance, whichever of them runs. */
+/** Ends the processes of a node: its etcd and its appliance, or only the appliance. */
 public final class Stopper {
   /** Longer than the 80 seconds after which the appliance itself gives up. */
   private static final Duration APPLIANCE_TIMEOUT = Duration.ofSeconds(90);
 
+  private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration FOR_ETCD = Duration.ofSeconds(30);
 
   private final NodeFiles files;
@@ -29,17 +35,17 @@ public final class Stopper {
   }
 
   /**
-   * Returns when both have ended.
+   * Stops etcd, then the appliance, whichever of them runs. Returns when both have ended.
    *
    * @throws E2dException if one of them does not end
    */
   public Stopped stop() throws E2dException, InterruptedException {
-    List<ProcessHandle> appliances = new RunningAppliances(files).find();
+    List<ProcessHandle> appliances = appliances();
     Optional<ProcessHandle> etcd = new OrphanedEtcd(files).find();
     for (ProcessHandle appliance : appliances) {
-      RunningAppliances.requireAwake(appliance, "stop");
+      requireAwake(appliance, "stop");
       askToStop(appliance);
-      requireEnd(appliance);
+      requireEnd(appliance, "stop", APPLIANCE_TIMEOUT);
     }
     new OrphanedEtcd(files).stop(FOR_ETCD);
     // Also finds an appliance whose record was lost, by its lock.
@@ -50,33 +56,85 @@ public final class Stopper {
     return new Stopped(pid(appliances.stream().findFirst()), pid(etcd));
   }
 
-  private void requireEnd(ProcessHandle appliance) throws E2dException, InterruptedException {
-    if (!OrphanedEtcd.ended(appliance, APPLIANCE_TIMEOUT)) {
+  /**
+   * Ends the appliance but not its etcd, so that another version of e2d can take over. It uses a
+   * signal instead of the control socket, because that works with every version: one that does not
+   * know the signal ends as well, and leaves etcd running.
+   *
+   * @return the appliance that has ended, empty if none ran, and the etcd that keeps serving
+   * @throws E2dException if it does not end
+   */
+  public Stopped detach() throws E2dException, InterruptedException {
+    List<ProcessHandle> appliances = appliances();
+    for (ProcessHandle appliance : appliances) {
+      requireAwake(appliance, "detach");
+      signal(appliance.pid());
+      requireEnd(appliance, "detach", DETACH_TIMEOUT);
+    }
+    return new Stopped(pid(appliances.stream().findFirst()), pid(new OrphanedEtcd(files).find()));
+  }
+
+  /**
+   * There is at most one appliance, unless files were lost. Finds the recorded process and those
+   * that the record does not know, because their files may be gone or their disk not mounted yet.
+   *
+   * @throws E2dException if the record cannot be read
+   */
+  private List<ProcessHandle> appliances() throws E2dException {
+    try {
+      return Stream.of(
+              NodeProcesses.recordedAppliance(files).stream().toList(),
+              NodeProcesses.appliances(files),
+              NodeProcesses.waiting(files))
+          .flatMap(List::stream)
+          .distinct()
+          .toList();
+    } catch (IOException e) {
+      throw NodeProcesses.unreadable("launcher.stop", files.appliancePid(), e);
+    }
+  }
+
+  /**
+   * Refuses a suspended process, which would never end.
+   *
+   * @param verb what it should do
+   * @throws E2dException if it is suspended, with the way to resume it
+   */
+  private static void requireAwake(ProcessHandle appliance, String verb) throws E2dException {
+    if (NodeProcesses.suspended(appliance)) {
       throw failed(
+          verb,
           appliance.pid(),
-          "the appliance (process "
-              + appliance.pid()
-              + ") has not ended within "
-              + APPLIANCE_TIMEOUT.toSeconds()
-              + " s; see "
-              + files.logs());
+          "the appliance (process %d) is suspended and cannot %s; resume it with kill -CONT %d"
+              .formatted(appliance.pid(), verb, appliance.pid()),
+          null);
+    }
+  }
+
+  private void requireEnd(ProcessHandle appliance, String verb, Duration timeout)
+      throws E2dException, InterruptedException {
+    if (!OrphanedEtcd.ended(appliance, timeout)) {
+      throw failed(
+          verb,
+          appliance.pid(),
+          "the appliance (process %d) has not ended within %d s; see %s"
+              .formatted(appliance.pid(), timeout.toSeconds(), files.logs()),
+          null);
     }
   }
 
   private void requireNoneOfOthers() throws E2dException {
     for (ProcessHandle etcd : NodeProcesses.etcdsOfOthers(files)) {
       throw failed(
+          "stop",
           etcd.pid(),
           "etcd (process "
               + etcd.pid()
               + ") runs for "
               + files.dataDir()
-              + " as another user and was not touched; stop it as that user");
+              + " as another user and was not touched; stop it as that user",
+          null);
     }
-  }
-
-  private static E2dException failed(long pid, String message) {
-    return new E2dException(ErrorCode.FAILED, "launcher.stop", Long.toString(pid), message);
   }
 
   /**
@@ -95,7 +153,34 @@ public final class Stopper {
     appliance.destroy();
   }
 
-  static OptionalLong pid(Optional<ProcessHandle> process) {
+  /** Java itself can send only SIGTERM, which would stop etcd, and SIGKILL. */
+  private static void signal(long pid) throws E2dException, InterruptedException {
+    try {
+      Process kill =
+          new ProcessBuilder("/bin/sh", "-c", "kill -s USR1 " + pid)
+              .redirectErrorStream(true)
+              .redirectInput(Redirect.from(new File("/dev/null")))
+              .start();
+      String said = new String(kill.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      boolean gone = ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty();
+      if (kill.waitFor() != 0 && !gone) {
+        throw failed(
+            "detach",
+            pid,
+            "the appliance (process " + pid + ") cannot receive the signal: " + said,
+            null);
+      }
+    } catch (IOException e) {
+      throw failed("detach", pid, "cannot run kill: " + e.getMessage(), e);
+    }
+  }
+
+  private static E2dException failed(String verb, long pid, String message, Throwable cause) {
+    return new E2dException(
+        ErrorCode.FAILED, "launcher." + verb, Long.toString(pid), message.strip(), cause);
+  }
+
+  private static OptionalLong pid(Optional<ProcessHandle> process) {
     return process.map(handle -> OptionalLong.of(handle.pid())).orElse(OptionalLong.empty());
   }
 

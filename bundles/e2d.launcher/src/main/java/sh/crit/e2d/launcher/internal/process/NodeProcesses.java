@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.files.SharedFiles;
@@ -155,5 +157,12 @@ public final class NodeProcesses {
       Path parent = path.getParent();
       return parent == null || Files.exists(path) ? path : real(parent).resolve(path.getFileName());
     }
+  }
+
+  /** The error for a record of a process that cannot be read. */
+  public static E2dException unreadable(String operation, Path record, IOException cause) {
+    String message = record + " cannot be read: " + cause.getMessage();
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE, operation, record.toString(), message, cause);
   }
 }

@@ -22,6 +22,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.process.FakeProcesses;
+import sh.crit.e2d.spi.command.Call;
 
 class ControlClientTest {
   private static final Duration BRIEF = Duration.ofMillis(200);
@@ -101,7 +102,7 @@ class ControlClientTest {
   }
 
   private int askStatus() throws E2dException {
-    return new ControlClient(files(), ClientTimeouts.USUAL, false)
+    return new ControlClient(files(), ClientTimeouts.USUAL, false, Call.Editor.NONE)
         .call(List.of("status"), true, out, err);
   }
 
@@ -167,7 +168,8 @@ class ControlClientTest {
               hold(new CountDownLatch(1), Duration.ofMillis(400));
               FakeControlSocket.exit(to, 0);
             })) {
-      new ControlClient(files(), new ClientTimeouts(LONG, BRIEF), false).shutdown();
+      new ControlClient(files(), new ClientTimeouts(LONG, BRIEF), false, Call.Editor.NONE)
+          .shutdown();
       assertEquals(List.of("shutdown", "--yes"), appliance.requests().get(0).command());
     }
   }
@@ -185,7 +187,8 @@ class ControlClientTest {
   }
 
   private int impatient(Duration untilTaken, String command) throws E2dException {
-    return new ControlClient(files(), new ClientTimeouts(untilTaken, BRIEF), false)
+    return new ControlClient(
+            files(), new ClientTimeouts(untilTaken, BRIEF), false, Call.Editor.NONE)
         .call(List.of(command), false, out, err);
   }
 
