@@ -48,6 +48,7 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.api.files",
     "sh.crit.e2d.api.model",
     "sh.crit.e2d.api.service",
+    "sh.crit.e2d.spi.command",
     "sh.crit.e2d.spi.crypto",
     "sh.crit.e2d.spi.etcd",
     "sh.crit.e2d.spi.gossip",
