@@ -100,7 +100,13 @@ public final class CommandCatalog {
 
   /** The commands that help and completion offer, sorted by their names. */
   public List<Declaration> listed() {
-    return (shell ? ofNode : all).values().stream().filter(c -> !c.summary().isEmpty()).toList();
+    List<Declaration> listed = new ArrayList<>();
+    for (Declaration each : (shell ? ofNode : all).values()) {
+      if (each.isListed()) {
+        listed.add(each);
+      }
+    }
+    return listed;
   }
 
   /** The words that {@link #listed} commands begin with. */

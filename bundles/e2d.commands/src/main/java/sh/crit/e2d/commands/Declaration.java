@@ -1,9 +1,7 @@
 package sh.crit.e2d.commands;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import sh.crit.e2d.common.text.Clauses;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
@@ -11,11 +9,13 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /**
- * A {@link CommandSpec} as it stands in a manifest.
+ * A {@link CommandSpec} as it stands in a manifest. Every call of e2d reads all declarations, so an
+ * attribute is only parsed when it is needed.
  *
- * @param attributes the elements that were given, and {@code class}
+ * @param className the class that carries it out; empty if only its subcommands do something
+ * @param attributes as they are written, such as {@code section=KEYS}
  */
-public record Declaration(Map<String, List<String>> attributes) {
+public record Declaration(String name, String className, List<String> attributes) {
 
   /** The header of a manifest that has the declarations. */
   public static final String HEADER = "Provide-Capability";
@@ -26,51 +26,55 @@ public record Declaration(Map<String, List<String>> attributes) {
   public static List<Declaration> in(String header) {
     List<Declaration> all = new ArrayList<>();
     if (header != null && header.contains(NAMESPACE)) {
-      for (Clauses.Clause clause : Clauses.of(header)) {
-        if (clause.paths().contains(NAMESPACE)) {
-          all.add(of(clause));
+      for (String clause : Clauses.split(header, ',')) {
+        if (clause.stripLeading().startsWith(NAMESPACE + ";")) {
+          List<String> parts = Clauses.split(clause, ';');
+          all.add(new Declaration(written(parts, "name"), written(parts, "class"), parts));
         }
       }
     }
     return all;
   }
 
-  private static Declaration of(Clauses.Clause clause) {
-    Map<String, List<String>> attributes = new HashMap<>();
-    for (Map.Entry<String, String> each : clause.parameters().entrySet()) {
-      String[] typed = each.getKey().split(":", 2);
-      String value = each.getValue();
-      List<String> items = new ArrayList<>();
-      for (String item : typed.length > 1 ? Clauses.split(value, ',') : List.of(value)) {
-        items.add(item.replace("\\,", ",").replace("\\\"", "\"").replace("\\\\", "\\"));
-      }
-      attributes.put(typed[0], items);
-    }
-    return new Declaration(attributes);
-  }
-
   /** A command that only stands for its subcommands. */
   static Declaration parent(String name) {
-    return new Declaration(Map.of("name", List.of(name)));
+    return new Declaration(name, "", List.of());
+  }
+
+  /** The value without its quotes; empty if it was not given. No name begins with another one. */
+  private static String written(List<String> attributes, String name) {
+    for (String each : attributes) {
+      if (each.stripLeading().startsWith(name)) {
+        return Clauses.plain(each.substring(each.indexOf('=') + 1));
+      }
+    }
+    return "";
+  }
+
+  private static String unescaped(String text) {
+    return text.indexOf('\\') < 0
+        ? text
+        : text.replace("\\,", ",").replace("\\\"", "\"").replace("\\\\", "\\");
   }
 
   private String text(String attribute) {
-    List<String> value = attributes.get(attribute);
-    return value == null || value.isEmpty() ? "" : value.get(0);
+    return unescaped(written(attributes, attribute));
+  }
+
+  private List<String> list(String attribute) {
+    List<String> items = Clauses.split(written(attributes, attribute), ',');
+    items.replaceAll(Declaration::unescaped);
+    return items;
   }
 
   private <E extends Enum<E>> E constant(String attribute, E[] all, E otherwise) {
+    String given = text(attribute);
     for (E each : all) {
-      if (each.name().equals(text(attribute))) {
+      if (each.name().equals(given)) {
         return each;
       }
     }
     return otherwise;
-  }
-
-  /** The class that carries it out; empty if only its subcommands do something. */
-  public String className() {
-    return text("class");
   }
 
   /** Whether it comes with e2d. */
@@ -81,10 +85,6 @@ public record Declaration(Map<String, List<String>> attributes) {
   /** Whether the called program carries it out, and not the running node. */
   public boolean ofProgram() {
     return className().startsWith("sh.crit.e2d.launcher.");
-  }
-
-  public String name() {
-    return text("name");
   }
 
   /** Whether its name can be typed as one or two words. */
@@ -98,6 +98,10 @@ public record Declaration(Map<String, List<String>> attributes) {
 
   String lastWord() {
     return name().substring(name().indexOf(' ') + 1);
+  }
+
+  boolean isListed() {
+    return !written(attributes, "summary").isEmpty();
   }
 
   public String summary() {
@@ -126,14 +130,14 @@ public record Declaration(Map<String, List<String>> attributes) {
   /** The flags that it declares, without those of all commands. */
   public List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
-    for (String line : attributes.getOrDefault("flags", List.of())) {
+    for (String line : list("flags")) {
       flags.add(Flag.of(TextLayout.clean(line)));
     }
     return flags;
   }
 
   List<String> required() {
-    return attributes.getOrDefault("required", List.of());
+    return list("required");
   }
 
   public Wait timeout() {

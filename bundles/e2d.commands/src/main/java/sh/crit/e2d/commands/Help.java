@@ -1,5 +1,6 @@
 package sh.crit.e2d.commands;
 
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
@@ -11,18 +12,13 @@ public final class Help {
 
   /** All commands under their headings. */
   public static String overview(CommandCatalog catalog) {
-    StringBuilder text = new StringBuilder();
-    List<Declaration> all = catalog.listed();
-    for (Section section : Section.values()) {
-      String heading = "\n" + heading(section) + "\n";
-      for (Declaration command : all) {
-        if (command.section() == section) {
-          row(text.append(heading), command.name(), 15, command.summary());
-          heading = "";
-        }
-      }
+    Map<Section, StringBuilder> sections = new EnumMap<>(Section.class);
+    for (Declaration command : catalog.listed()) {
+      Section section = command.section();
+      sections.putIfAbsent(section, new StringBuilder("\n" + heading(section) + "\n"));
+      row(sections.get(section), command.name(), 15, command.summary());
     }
-    return text.toString().stripLeading();
+    return String.join("", sections.values()).stripLeading();
   }
 
   /** Names and their descriptions under a heading, after an empty line; empty without names. */

@@ -40,7 +40,8 @@ public final class Clauses {
     return clauses;
   }
 
-  private static String plain(String value) {
+  /** A value without its quotes. */
+  public static String plain(String value) {
     String text = value.strip();
     boolean quoted = text.length() > 1 && text.startsWith("\"") && text.endsWith("\"");
     return quoted ? text.substring(1, text.length() - 1) : text;

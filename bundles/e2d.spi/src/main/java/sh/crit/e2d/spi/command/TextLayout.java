@@ -83,10 +83,14 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
    * must not control the operator's terminal.
    */
   public static String clean(String text) {
-    StringBuilder clean = new StringBuilder(text.length());
-    text.codePoints()
-        .map(c -> Character.isWhitespace(c) ? ' ' : Character.isISOControl(c) ? '?' : c)
-        .forEach(clean::appendCodePoint);
-    return clean.toString();
+    char[] all = text.toCharArray();
+    for (int i = 0; i < all.length; i++) {
+      // Most text is printable ASCII, which needs no lookup.
+      if (all[i] < ' ' || all[i] > '~') {
+        all[i] =
+            Character.isWhitespace(all[i]) ? ' ' : Character.isISOControl(all[i]) ? '?' : all[i];
+      }
+    }
+    return new String(all);
   }
 }
