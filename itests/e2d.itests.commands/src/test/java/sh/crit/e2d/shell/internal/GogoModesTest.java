@@ -236,6 +236,26 @@ class GogoModesTest {
   }
 
   @Test
+  void mistakesInTheShellNameNoJavaClass() throws Exception {
+    String missing = dataDir.resolve("no/x").toString();
+    assertTrue(line(false, "members > " + missing).err().startsWith("e2d: " + missing));
+    try (Client client = shell()) {
+      CompletableFuture<Integer> exit = watch(client);
+      awaitShown(PROMPT);
+      client.keys("help mem\t\r");
+      awaitShown("usage: e2d:members");
+      awaitShown(PROMPT);
+      client.keys("log -f\r");
+      awaitShown("first");
+      client.keys("\u0003");
+      awaitShown(PROMPT);
+      client.keys("exit\r");
+      assertEquals(0, exit.get(30, TimeUnit.SECONDS));
+      assertFalse(shown().contains("Exception"), shown());
+    }
+  }
+
+  @Test
   void theShellFollowsTheLogUntilControlC() throws Exception {
     try (Client client = shell()) {
       CompletableFuture<Integer> exit = watch(client);

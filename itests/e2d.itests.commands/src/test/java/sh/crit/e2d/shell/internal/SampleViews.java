@@ -51,6 +51,10 @@ public final class SampleViews {
   }
 
   public static StatusView running(StatusView.SnapshotView backup) {
+    return running(backup, "backups are not encrypted");
+  }
+
+  public static StatusView running(StatusView.SnapshotView backup, String warning) {
     return new StatusView(
         "alpha",
         NodeStatus.RUNNING,
@@ -79,7 +83,7 @@ public final class SampleViews {
                 "",
                 true)),
         List.of(),
-        List.of("backups are not encrypted"));
+        List.of(warning));
   }
 
   public static StatusView waiting() {

@@ -40,7 +40,7 @@ import sh.crit.e2d.spi.command.TextLayout;
     arguments = "KEY")
 @CommandSpec(
     name = "config set",
-    summary = "changes keys in the configuration file, and in the running node",
+    summary = "changes keys in the file and in the running node; takes several pairs of KEY VALUE",
     section = Section.SETTINGS,
     arguments = "KEY VALUE...",
     flags = "--unset KEYS: removes these keys in the same step, separated by commas")

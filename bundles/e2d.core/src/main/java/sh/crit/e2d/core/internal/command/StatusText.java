@@ -15,6 +15,7 @@ import sh.crit.e2d.api.service.StatusView.SnapshotView;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /** Formats the state of a node: who is sick, what it does, what it waits for, then the details. */
 public final class StatusText {
@@ -56,6 +57,11 @@ public final class StatusText {
     page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
     if (!backupProblem.isEmpty()) {
       page.field("safe in store", TextStyle.BAD, "nothing for certain: " + backupProblem);
+    } else if (view.warnings().stream().anyMatch(StatusText::isOfUnsavedStore)) {
+      page.field(
+          "safe in store",
+          TextStyle.BAD,
+          "nothing for certain: a restore would look in the store that the file names");
     } else if (backupCluster.isEmpty()
         || view.clusterId().isEmpty()
         || backupCluster.equals(view.clusterId())) {
@@ -67,6 +73,12 @@ public final class StatusText {
       page.gap().table(MembersCommand.table(view.members()));
     }
     return page.text();
+  }
+
+  private static boolean isOfUnsavedStore(String warning) {
+    String keys = warning.split(";", 2)[0];
+    return warning.startsWith(EffectiveConfiguration.UNSAVED)
+        && (keys.contains("snapshot.file") || keys.contains("snapshot.s3.endpoint"));
   }
 
   private static void own(TextBuilder page, StatusView view) {

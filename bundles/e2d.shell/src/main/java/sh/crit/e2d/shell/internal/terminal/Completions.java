@@ -59,11 +59,14 @@ final class Completions {
                   data.add(
                       new CompletionData(List.of(flag.longName()), flag.help(), null, condition)));
     }
-    all.put(
-        GogoCommands.SCOPE + ":help",
-        List.of(
-            new CompletionData(null, "lists the commands, or explains one", null, null),
-            new CompletionData(null, null, OFFERS, null)));
+    // JLine may take "help" for the command of that name in any scope.
+    for (String scope : List.of(GogoCommands.SCOPE, "gogo", "felix")) {
+      all.put(
+          scope + ":help",
+          List.of(
+              new CompletionData(null, "lists the commands, or explains one", null, null),
+              new CompletionData(null, null, OFFERS, null)));
+    }
     return all;
   }
 

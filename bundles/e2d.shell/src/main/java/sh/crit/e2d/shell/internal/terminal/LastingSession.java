@@ -8,14 +8,20 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.CommandSessionImpl;
 import org.apache.felix.service.command.Function;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.shell.internal.command.CommandFailure;
 
 /**
  * A Gogo session that survives Ctrl-C. Gogo wraps the streams of a session in channels of the
@@ -55,6 +61,20 @@ final class LastingSession extends CommandSessionImpl {
       return new LinkedHashMap<>(map);
     }
     return target instanceof Collection<?> items ? new ArrayList<>(items) : target;
+  }
+
+  /** Gogo's interactive shell prints what a line throws, which should not be a Java class. */
+  @Override
+  public Object execute(CharSequence line) throws Exception {
+    try {
+      return super.execute(line);
+    } catch (InterruptedException | FileSystemException e) {
+      if (get(Shell.VAR_READER) == null) {
+        throw e;
+      }
+      String told = e instanceof IOException file ? FileErrors.fileAndReason(file) : "cancelled";
+      throw new CommandFailure(new E2dException(ErrorCode.FAILED, "shell", "", told, e));
+    }
   }
 
   private record Input(InputStream in) implements ReadableByteChannel {

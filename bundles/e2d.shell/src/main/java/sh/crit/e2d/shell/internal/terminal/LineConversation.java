@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.util.Iterator;
 import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.gogo.runtime.EOFError;
@@ -14,6 +15,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -117,6 +119,9 @@ public final class LineConversation implements Conversation {
     } catch (SyntaxError | EOFException | IllegalArgumentException e) {
       err.println("e2d: " + TextLayout.clean(String.valueOf(e.getMessage())));
       return WRONG_USAGE;
+    } catch (FileSystemException e) {
+      err.println("e2d: " + TextLayout.clean(FileErrors.fileAndReason(e)));
+      return 1;
     } catch (Exception e) {
       err.println("e2d: " + TextLayout.clean(e.toString()));
       return 1;

@@ -30,6 +30,7 @@ import sh.crit.e2d.spi.command.Orders;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
+import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 class TextTest {
   @Test
@@ -259,6 +260,29 @@ class TextTest {
             .contains("at least up to"));
     assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
     assertTrue(status(later, screen).contains("at least up to revision 4711\n"));
+  }
+
+  @Test
+  void writesAreNotSafeInAStoreThatTheFileLacks() {
+    var backup = SampleViews.running().lastSnapshot().orElseThrow();
+    String unsaved = EffectiveConfiguration.UNSAVED;
+
+    assertTrue(
+        StatusText.of(
+                SampleViews.running(backup, unsaved + "zone, snapshot.file; keep it"),
+                "",
+                "",
+                () -> "",
+                TextLayout.PLAIN)
+            .contains("safe in store  nothing for certain"));
+    assertTrue(
+        StatusText.of(
+                SampleViews.running(backup, unsaved + "zone; keep it"),
+                "",
+                "",
+                () -> "",
+                TextLayout.PLAIN)
+            .contains("safe in store  writes at least"));
   }
 
   @Test
