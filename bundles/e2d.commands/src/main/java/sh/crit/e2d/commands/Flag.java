@@ -55,7 +55,7 @@ public record Flag(String shortName, String longName, String value, String help)
   boolean accepts(String text) {
     return switch (value) {
       case "N" -> text.matches("[1-9][0-9]{0,5}");
-      case "SECONDS" -> text.matches(this == TIMEOUT ? "[1-9][0-9]{0,4}" : "[0-9]{1,5}");
+      case "SECONDS" -> text.matches(equals(TIMEOUT) ? "[1-9][0-9]{0,4}" : "[0-9]{1,5}");
       // The command explains that an empty prefix needs --all.
       case "PREFIX" -> !text.startsWith("-");
       default -> {

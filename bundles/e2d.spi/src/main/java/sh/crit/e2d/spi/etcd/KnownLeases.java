@@ -83,7 +83,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
      * might otherwise renew it in the belief that this keeps a lock.
      */
     public long heir(long found) {
-      return (((id * MIXER + ttlSeconds) * MIXER + found) * MIXER >>> 1) | 1L << 62;
+      return ((((id * MIXER + ttlSeconds) * MIXER + found) * MIXER) >>> 1) | (1L << 62);
     }
 
     /**

@@ -62,7 +62,7 @@ public record RestoreTime(long millis) {
    */
   public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
     // The recovered member may have missed some elections.
-    return term == 0 || laterTerm == 0
+    return (term == 0 || laterTerm == 0)
         ? laterRevision - revision >= LEAST_JUMP
         : laterTerm - term >= TERM_BUMP / 2;
   }

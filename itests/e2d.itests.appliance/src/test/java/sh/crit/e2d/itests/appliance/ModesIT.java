@@ -9,6 +9,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +132,8 @@ class ModesIT {
 
   private void swapTheStoreToS3() throws IOException {
     AtomicBoolean asked = new AtomicBoolean();
-    HttpServer s3 = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+    HttpServer s3 =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     s3.createContext(
         "/",
         exchange -> {

@@ -79,12 +79,13 @@ final class PluginJar {
   private static final String COMMAND_COMPONENT =
       """
       <?xml version="1.0" encoding="UTF-8"?>
-      <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="test.peers.Peers" init="1">
+      <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="test.peers.Peers" init="2">
         <service>
           <provide interface="sh.crit.e2d.spi.command.Command"/>
         </service>
         <reference name="appliance" interface="sh.crit.e2d.api.service.Appliance" parameter="0"/>
         <implementation class="test.peers.Peers"/>
+        <property name="separator" value=","/>
       </scr:component>
       """;
 
@@ -135,7 +136,9 @@ final class PluginJar {
             .replace("com.example.plugin", NAME)
             .replace("ExampleCommand", "Peers")
             .replace("\"example\"", "\"" + name + "\"")
-            .replaceAll("import org.osgi.*|@(Component|Activate|Reference)", "");
+            .replaceAll(
+                "import org.osgi.*|@(Component|Designate|ObjectClassDefinition).*|@Activate|@Reference",
+                "");
     Path classes = compile(dir, code);
     Manifest manifest = manifest("1.0.0");
     Attributes main = manifest.getMainAttributes();
@@ -174,8 +177,11 @@ final class PluginJar {
     try (OutputStream out = Files.newOutputStream(jar);
         JarOutputStream to = new JarOutputStream(out, manifest)) {
       add(to, "OSGI-INF/peers.xml", component.getBytes(StandardCharsets.UTF_8));
-      Path type = classes.resolve("test/peers/Peers.class");
-      add(to, "test/peers/Peers.class", Files.readAllBytes(type));
+      try (Stream<Path> types = Files.list(classes.resolve("test/peers"))) {
+        for (Path type : types.toList()) {
+          add(to, "test/peers/" + type.getFileName(), Files.readAllBytes(type));
+        }
+      }
     }
     return jar;
   }

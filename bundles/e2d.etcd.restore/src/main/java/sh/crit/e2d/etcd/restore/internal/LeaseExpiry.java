@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -164,7 +164,7 @@ final class LeaseExpiry {
   }
 
   private void restoreByEtcd(Order order) throws E2dException {
-    SortedMap<Long, Long> ttls = new TreeMap<>();
+    NavigableMap<Long, Long> ttls = new TreeMap<>();
     read(order.database(), ttls::put);
     for (int attempt = 1; !restored(order, ttls, pace(attempt)); attempt++) {
       if (attempt == ATTEMPTS) {
@@ -187,7 +187,8 @@ final class LeaseExpiry {
   }
 
   /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
-  private boolean restored(Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
+  private boolean restored(Order order, NavigableMap<Long, Long> ttls, Pace pace)
+      throws E2dException {
     try (ScratchHandle scratch =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
       Optional<Set<Long>> expected = changed(scratch.endpoint(), order, ttls, pace);
@@ -210,7 +211,7 @@ final class LeaseExpiry {
    * A lease counts as having keys unless its fingerprint matters.
    */
   private static Set<Long> change(
-      String endpoint, ChannelPool channels, Order order, SortedMap<Long, Long> ttls)
+      String endpoint, ChannelPool channels, Order order, NavigableMap<Long, Long> ttls)
       throws E2dException {
     KnownLeases known = order.leases();
     LeaseCalls calls = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
@@ -218,7 +219,7 @@ final class LeaseExpiry {
     List<Long> asked = ttls.keySet().stream().filter(known::dependsOnKeys).toList();
     Map<Long, Long> found = changes.fingerprints(endpoint, asked, ScratchHandle.NO_DEADLINE);
     List<Long> expired = new ArrayList<>();
-    SortedMap<Long, KnownLeases.Lease> heirs = new TreeMap<>();
+    NavigableMap<Long, KnownLeases.Lease> heirs = new TreeMap<>();
     Set<Long> left = new HashSet<>();
     for (long id : ttls.keySet()) {
       long ttl = ttls.get(id);
@@ -245,7 +246,7 @@ final class LeaseExpiry {
   }
 
   private static Optional<Set<Long>> changed(
-      String endpoint, Order order, SortedMap<Long, Long> ttls, Pace pace) throws E2dException {
+      String endpoint, Order order, NavigableMap<Long, Long> ttls, Pace pace) throws E2dException {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       return Optional.of(change(endpoint, channels, order, ttls));
     } catch (E2dException e) {

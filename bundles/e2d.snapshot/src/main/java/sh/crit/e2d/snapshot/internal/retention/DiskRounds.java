@@ -67,6 +67,8 @@ public final class DiskRounds implements AutoCloseable {
   }
 
   /**
+   * Starts the rounds.
+   *
    * @param shorten calls {@link #shorten} when no backup is under way
    * @param backUp requests a full backup
    */

@@ -53,8 +53,6 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   /** Whether watches fail, as while etcd restarts. */
   boolean away;
 
-  long authVersion = 1;
-
   /** What an etcd holds. */
   record State(long clusterId, long revision, Map<String, String> keys) {
     State {
@@ -79,6 +77,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   }
 
   ModelEtcd(Steps steps, ManualTiming timing) {
+    authVersion = 1;
     this.steps = steps;
     this.timing = timing;
     revision = 1;
@@ -200,11 +199,6 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
         // Nothing is held.
       }
     };
-  }
-
-  @Override
-  public long authVersion(Path database) {
-    return authVersion;
   }
 
   @Override
