@@ -66,6 +66,10 @@ public interface E2db extends AutoCloseable {
    * Runs work in a transaction, and repeats it, at most {@link E2dbConfig#retries} times, if other
    * transactions have changed what it read.
    *
+   * <p>Other calls of the same thread become part of it. Writes to another {@code E2db} and reads
+   * by {@link #documents} do not, and cause a warning. Bulk writers, {@link #drop}, {@link
+   * #reindex} and {@link #rotate} are refused.
+   *
    * @return what the work returned
    * @throws X what the work throws; nothing is changed then
    * @throws E2dbException CONFLICT, TOO_LARGE, OUTCOME_UNKNOWN, UNAVAILABLE, and what the

@@ -268,7 +268,8 @@ public record E2dbConfig(
 
   /**
    * Returns a copy that uses the given endpoints alone, for example because they are those of a
-   * proxy. Otherwise e2db also uses the members that etcd names, if they answer.
+   * proxy. Otherwise e2db also uses the members that etcd names, if they answer, unless it would
+   * send them a password without TLS.
    */
   public E2dbConfig withFixedEndpoints() {
     return with(copy -> copy.fixed = true);

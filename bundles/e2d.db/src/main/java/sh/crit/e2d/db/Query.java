@@ -31,7 +31,11 @@ public interface Query<T> {
   /** Sorts by a field given by name; see {@link #orderBy(Property)}. */
   Query<T> orderBy(String field);
 
-  /** Reverses the order. */
+  /**
+   * Reverses the order. With a limit or a page, etcd first counts keys to find the end of the
+   * range. Without one, or with a filter that no index covers, etcd sorts all rows again for each
+   * batch, as {@link #explain} tells.
+   */
   Query<T> reverse();
 
   /** Returns at most this many rows. */
@@ -103,6 +107,9 @@ public interface Query<T> {
    */
   Watch<T> watch(long after);
 
-  /** Explains how the rows would be found. */
+  /**
+   * Explains how the rows would be found. {@code or} needs an index for each side. A sort in memory
+   * keeps only as many rows as {@link #skip} and {@link #limit} need.
+   */
   Explanation explain();
 }

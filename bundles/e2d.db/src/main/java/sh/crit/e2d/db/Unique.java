@@ -10,6 +10,9 @@ import java.lang.annotation.Target;
 /**
  * A unique constraint: no two rows have the same value, or the same values of the named fields
  * together. Rows with a null in one of these fields are exempt. It also serves as an index.
+ *
+ * <p>If the field is primitive and newer than some rows, a search for 0 reads the whole table as
+ * long as such rows exist.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

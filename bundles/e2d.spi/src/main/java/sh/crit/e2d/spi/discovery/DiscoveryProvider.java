@@ -28,7 +28,8 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * if another attempt may help. The caller repeats it after increasing pauses, so a provider makes
  * no attempts of its own. An empty answer means that there are certainly no peers, so never return
  * an empty or partial answer for a failure; a failure may carry a {@link PartialAnswer}. Messages
- * contain no secrets. <b>Cancellation.</b> Must end by the deadline and when interrupted.
+ * contain no secrets. <b>Cancellation.</b> Must end by the deadline and when interrupted. After an
+ * interrupt, it sets the flag again and throws CANCELLED.
  */
 @ConsumerType
 public interface DiscoveryProvider {
@@ -58,7 +59,8 @@ public interface DiscoveryProvider {
   /**
    * Describes the machines that match the query, in whatever state, and those with the given IDs
    * that are proven to be gone. Optional: without it, nodes learn no zones from this provider, and
-   * wait for an operator when a majority of the machines never returns.
+   * wait for an operator when a majority of the machines never returns. A node that waits calls it
+   * every five seconds.
    *
    * <p>A cluster is recovered without the machines that are called gone, so only a proof counts. A
    * machine that is merely missing from a list is not gone. Never return a part of the matching

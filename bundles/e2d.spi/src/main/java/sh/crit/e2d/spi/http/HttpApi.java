@@ -87,7 +87,8 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * @param timeout how long a request may make no progress; the default is 45 seconds
+   * @param timeout how long a request may make no progress; the default is 45 seconds. For long
+   *     polls, it must be longer than the server's
    */
   public HttpApi(String operation, Duration timeout) {
     this(operation, timeout, Proxies.ofEnvironment());

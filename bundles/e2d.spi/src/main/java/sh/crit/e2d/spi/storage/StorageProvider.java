@@ -11,7 +11,8 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle.</b> May come and go at any time; a store that it has opened can be used until it
  * is closed, or until the provider is unregistered. <b>Threading.</b> Called on any thread.
  * <b>Errors.</b> {@link E2dException} with BAD_CONFIGURATION for an invalid URL, with a correct
- * example. <b>Cancellation.</b> {@link #open} sends no request and returns at once.
+ * example. It names no configuration key, because e2d puts that in front. <b>Cancellation.</b>
+ * {@link #open} sends no request and returns at once.
  */
 @ConsumerType
 public interface StorageProvider {

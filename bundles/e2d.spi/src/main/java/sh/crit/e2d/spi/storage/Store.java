@@ -16,8 +16,9 @@ import sh.crit.e2d.api.error.E2dException;
  * Safe for several threads. <b>Errors.</b> {@link E2dException}: NOT_FOUND for a missing object;
  * STORAGE_UNUSABLE for problems that somebody must solve (forbidden, no bucket, no space);
  * UNREACHABLE for temporary problems, after the store's own attempts. If a stream breaks, it throws
- * an {@link IOException} and never ends early. <b>Cancellation.</b> A call ends if there is no
- * progress for some time, or if its thread is interrupted; the total time is not limited.
+ * an {@link IOException} and never ends early. Each message begins with the object's URL.
+ * <b>Cancellation.</b> A call ends if there is no progress for some time, or if its thread is
+ * interrupted; the total time is not limited.
  */
 @ConsumerType
 public interface Store extends AutoCloseable {
