@@ -18,6 +18,9 @@ import sh.crit.e2d.api.model.Placement;
 /**
  * Keeps the record of which node ran on which machine, and of which machines are gone. A placement
  * without a machine is about one run of a node, which only the operator can declare gone.
+ *
+ * <p>Platforms soon forget terminated machines, so each node saves where it has heard the others,
+ * and tells later nodes.
  */
 public final class Placements {
   private final Observation seen;

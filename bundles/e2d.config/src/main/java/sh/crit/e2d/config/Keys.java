@@ -37,6 +37,9 @@ import sh.crit.e2d.config.internal.values.Syntax;
  * of a change and its row in {@code docs/reference/configuration.md} follow from the declaration.
  * {@code ManualTest} rewrites the rows if it is run with {@code -De2d.manual.write}. A key with
  * {@link Syntax#dependent} also needs a line in {@code DependentKeys}.
+ *
+ * <p>Some bundles also have fallbacks in their annotations. They apply only when a plugin writes to
+ * Config Admin and leaves a property out, and they keep the values that were released.
  */
 public final class Keys {
   private static final List<Key<?>> ALL = new ArrayList<>();

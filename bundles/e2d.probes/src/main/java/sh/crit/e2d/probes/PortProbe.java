@@ -21,6 +21,9 @@ import sh.crit.e2d.api.model.Vitals.Port;
  * expensive. So the probe delays the last packet of TCP's own handshake and resets the connection
  * instead. Only the two kernels take part, and a busy or hung program is reached like any other.
  *
+ * <p>Connections are not kept open between probes, because they would pass a firewall that blocks
+ * new ones.
+ *
  * @param millis the round trip, if the port is open
  */
 public record PortProbe(HostPort address, Outcome outcome, long millis) {

@@ -17,7 +17,12 @@ import sh.crit.e2d.gossip.internal.PeerMessage.Kind;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
-/** Questions and replies between the nodes of a group. */
+/**
+ * Questions and replies between the nodes of a group.
+ *
+ * <p>They use the connections of the gossip, so that no other port needs certificates. The
+ * dispatcher of JGroups does not fit, because it uses Java serialization.
+ */
 final class RequestReply implements Questions, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestReply.class);
 

@@ -23,6 +23,8 @@ import sh.crit.e2d.spi.notice.Loop;
 /**
  * Runs the reconciler at intervals, on its own thread. The start of the appliance waits for the
  * first run, for a limited time.
+ *
+ * <p>It polls, because network mounts deliver no events.
  */
 public final class PluginsService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginsService.class);

@@ -23,6 +23,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  * still, is a warning in the status and fails the health check {@code loops}. A turn that stands
  * still in a wait is interrupted, see {@link #interruptStuck}.
  *
+ * <p>A wait for a disk is not interrupted, because that would only close the file. A stuck loop
+ * gets no second thread, because the first may still act.
+ *
  * <p><b>Lifecycle.</b> Watched until it is closed or no longer referenced.
  *
  * <p><b>Threading.</b> One turn at a time, on any thread. Everything else may be called from any

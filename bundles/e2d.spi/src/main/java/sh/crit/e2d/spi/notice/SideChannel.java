@@ -15,6 +15,10 @@ import org.osgi.annotation.versioning.ConsumerType;
  * of its own. Whoever offers a line never waits for a pipe or a disk. Lines that find no room in
  * memory or cannot be written are dropped, counted and reported.
  *
+ * <p>Logback's asynchronous appender does not fit, because it limits lines instead of bytes, and
+ * does not count what it drops. A blocked log fails no health check, because it often hits all
+ * nodes at once.
+ *
  * <p><b>Lifecycle.</b> It has a thread only while there is something to write, and a minute longer.
  *
  * <p><b>Threading.</b> Any thread.

@@ -22,6 +22,9 @@ import sh.crit.e2d.spi.owner.OwnerRecord.History;
 /**
  * One node's part in the ownership of a store: it carries out what {@link OwnerRule} decides. It
  * has no threads and never waits, so that the simulator can run it. One thread at a time.
+ *
+ * <p>Empty nodes ask before they choose a backup, because an owner that lives goes on storing. They
+ * claim only when their data is ready, so an owner that returns during a download keeps its store.
  */
 public final class OwnerProtocol {
   /** Each lost race means that another node has written the record. */

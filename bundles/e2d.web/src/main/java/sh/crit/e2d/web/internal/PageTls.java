@@ -16,7 +16,11 @@ import javax.net.ssl.X509TrustManager;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
 
-/** TLS for the page. Its files are read for each handshake, so renewals need no restart. */
+/**
+ * TLS for the page. Its files are read for each handshake, so renewals need no restart.
+ *
+ * <p>It has a port of its own, because health and metrics at {@code listen.web} stay plain.
+ */
 final class PageTls extends HttpsConfigurator {
   /** How long a client may resume a session, also after its authority was replaced. */
   private static final Duration SESSIONS = Duration.ofMinutes(5);

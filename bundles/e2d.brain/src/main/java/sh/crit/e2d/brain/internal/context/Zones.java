@@ -15,7 +15,12 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.ClusterSpec;
 
-/** The zones of the nodes. Nodes whose zone is not known count as one zone without a name. */
+/**
+ * The zones of the nodes. Nodes whose zone is not known count as one zone without a name.
+ *
+ * <p>Zones decide only who gets a seat that is free anyway. Moving a healthy voter would lower the
+ * redundancy unasked.
+ */
 public final class Zones {
   private final RuleContext context;
   private final Map<String, String> byPeerUrl = new TreeMap<>();

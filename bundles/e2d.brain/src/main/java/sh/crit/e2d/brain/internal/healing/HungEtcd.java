@@ -24,6 +24,10 @@ import sh.crit.e2d.common.text.HumanText;
  * been served for 10 seconds, it could not give up the leadership, or it has hung for the timeout
  * while a node waits to join. Nobody can join while the quorum rests on a hung member. Several hung
  * members are restarted one after the other.
+ *
+ * <p>The restart of a large database takes minutes, in which nobody would be served. An etcd on a
+ * stalled disk is not killed, because it could not start again, and Raft elects another leader
+ * anyway.
  */
 final class HungEtcd {
   private static final long HANG_TIMEOUT_MILLIS = 30_000;

@@ -20,6 +20,9 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * Gives up the leadership of the local etcd while its database stands still or is far behind
  * (situation 23). Such a leader renews no lease, and revokes each one when its time is up. So this
  * cannot wait until the cause is known, or until gossip has told a successor.
+ *
+ * <p>With passwords, etcd looks the caller up in that database, so it cannot be asked and is
+ * suspended instead. Killing it would also end a defragmentation that makes progress.
  */
 final class StuckLeader {
   private static final long SILENT_ELECTIONS = 4;

@@ -13,6 +13,10 @@ import sh.crit.e2d.spi.etcd.EtcdLock;
  * Allows one change of the cluster at a time, whichever node makes it. Each change is planned for
  * the current members: two changes that are safe one after the other could together cost the
  * quorum.
+ *
+ * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service does not fit,
+ * because its callers queue up instead of being told that the lock is taken. A full database
+ * refuses writes, so most orders then proceed without the lock: {@code defrag} must work.
  */
 public final class ClusterChangeLock {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterChangeLock.class);

@@ -21,6 +21,11 @@ import sh.crit.e2d.spi.etcd.EtcdProgram;
  * Defragments the database of this node's member, as part of a restart. An etcd that defragments
  * while it runs holds the requests of its clients, and as the leader it lets their leases run out.
  * One that stops sends them to the other members.
+ *
+ * <p>It is not done at each start, because that would delay etcd when it is needed most. A member
+ * is defragmented while it runs if the quorum needs it, etcd's tool is missing, its node is paused
+ * or does not answer, or a restart is pending. So is one that was away for so long that it got the
+ * leader's file with all its free space, if the operator ordered the work.
  */
 final class Defragmentation {
   private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);

@@ -24,6 +24,9 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
  *
  * <p>Each node reads the set and its pods about every 10 seconds, and every 2 seconds during an
  * update.
+ *
+ * <p>Moving the set's {@code partition} would not do: that needs the right to change the set, and
+ * the controller then ignores the budget.
  */
 public final class PodUpdates {
   private static final Logger LOG = LoggerFactory.getLogger(PodUpdates.class);

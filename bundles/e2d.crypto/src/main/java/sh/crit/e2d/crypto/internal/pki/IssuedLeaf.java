@@ -28,6 +28,9 @@ import sh.crit.e2d.spi.crypto.OwnHosts;
  * the old one by a rename: etcd reads both files at each handshake, and they always belong
  * together.
  *
+ * <p>Switching a symbolic link to a new directory would not allow a new key either, because that
+ * could also happen between etcd's two reads.
+ *
  * @param leaf its purpose
  * @param pair its files
  * @param exclusive whether only this node uses the files, so that they need no addresses of others

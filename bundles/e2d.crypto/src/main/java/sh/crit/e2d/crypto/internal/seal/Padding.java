@@ -3,6 +3,9 @@ package sh.crit.e2d.crypto.internal.seal;
 /**
  * The padding of version 3. The plaintext of each chunk begins with the number of its bytes that
  * are content, and zeros fill the rest.
+ *
+ * <p>It has its own version of the format, so that an earlier e2d takes such an object for a newer
+ * one, and not for a damaged one.
  */
 final class Padding {
   static final int COUNT_BYTES = Integer.BYTES;

@@ -13,7 +13,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import sh.crit.e2d.spi.etcd.Lineage;
 
-/** etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain. */
+/**
+ * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
+ *
+ * <p>A companion uses it although etcd passes the call through its log, because a member's file
+ * stands still while that member is down.
+ */
 final class AuthStatusCall {
 
   /** It borrows only the types of the messages: an empty request, and a response with a header. */

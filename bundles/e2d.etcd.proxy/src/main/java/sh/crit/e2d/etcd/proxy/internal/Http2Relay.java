@@ -26,6 +26,9 @@ import java.util.function.Predicate;
  * <p>etcd gets headers and checked requests as they were understood here, never the client's bytes.
  * A refused call reaches it as one that was cancelled before its content, so both ends count the
  * same streams.
+ *
+ * <p>A tiny {@code max-request-bytes} would not make etcd read-only, because etcd itself has to
+ * write when it starts.
  */
 final class Http2Relay extends Http2Peer.Forwarder {
 

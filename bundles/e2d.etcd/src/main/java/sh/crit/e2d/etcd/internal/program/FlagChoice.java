@@ -18,6 +18,9 @@ import sh.crit.e2d.spi.etcd.Lineage;
  * Chooses the flags for an etcd: the configured ones if it accepts them, or else the last ones that
  * worked. If it refuses those too, as another version may, or if there are none, it gets the part
  * that it accepts. Safe for use by several threads.
+ *
+ * <p>Refusing a changed configuration file would not be enough, because a reboot, a join or a
+ * restore meets it anyway.
  */
 public final class FlagChoice {
   /** The ends that a flag can cause. */

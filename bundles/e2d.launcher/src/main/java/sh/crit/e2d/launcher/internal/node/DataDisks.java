@@ -20,6 +20,10 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 /**
  * The disks of a node's data. A mount point without its disk looks like lost data, so a node starts
  * nothing and writes nothing there until they are mounted: all that it remembers is on them.
+ *
+ * <p>A disk is expected at the data directory, at its parts and at the directories above them, if
+ * {@code /etc/fstab} lists one there, even with {@code noauto} or {@code nofail}, if systemd has a
+ * mount unit for it, or if one was mounted there at the last start.
  */
 public final class DataDisks {
   private static final Logger LOG = LoggerFactory.getLogger(DataDisks.class);

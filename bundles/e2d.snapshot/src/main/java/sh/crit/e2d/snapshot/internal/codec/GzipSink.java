@@ -22,6 +22,8 @@ import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 /**
  * Compresses with several threads into one gzip member, so that a truncated file always lacks its
  * trailer.
+ *
+ * <p>It uses the JDK's deflater, because the blocks of libdeflate would be separate members.
  */
 final class GzipSink extends FinishingOutputStream {
   /** More threads would compress faster than a store accepts the data, and fill a small heap. */

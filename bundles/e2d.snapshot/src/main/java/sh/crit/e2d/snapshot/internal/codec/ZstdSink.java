@@ -6,7 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 
-/** Compresses into one zstd frame with a checksum, so that a truncated file is noticed. */
+/**
+ * Compresses into one zstd frame with a checksum, so that a truncated file is noticed.
+ *
+ * <p>It uses the reference library, because aircompressor reads only small windows and needs {@code
+ * sun.misc.Unsafe}.
+ */
 final class ZstdSink extends FinishingOutputStream {
   private final Detachable below;
   private final ZstdOutputStreamNoFinalizer frame;

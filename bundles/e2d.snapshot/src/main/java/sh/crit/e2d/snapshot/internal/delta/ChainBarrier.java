@@ -25,6 +25,10 @@ import sh.crit.e2d.spi.storage.Upload;
  * Makes earlier versions of e2d wait instead of restoring a chain whose merged chunks they do not
  * see. The barrier is an empty chunk of a version that they do not know, with a name that sorts
  * before the first chunk.
+ *
+ * <p>At a barrier, such a version deletes no backups, and cannot begin as a standby. As the
+ * leader's node it makes a full backup, which has no barrier. If the cluster is lost in the minute
+ * after that, nodes of that version restore the backup without the changes in the former chain.
  */
 public final class ChainBarrier {
   private static final int VERSION = 3;

@@ -30,6 +30,10 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
  * <p>While there is no backup to follow, the chain is <em>provisional</em>: it keeps the changes
  * for the backup that is being made. Those that do not fit into memory are stored under an ID that
  * no backup has, where no restore finds them.
+ *
+ * <p>Watching again from the revision of a backup would fail after a compaction, and etcd would
+ * hold up its writes for it. A chain may not begin later than its backup either, because earlier
+ * versions would take it for damaged.
  */
 final class ChainWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainWatch.class);

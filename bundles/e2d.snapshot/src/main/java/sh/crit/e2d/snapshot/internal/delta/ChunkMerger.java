@@ -27,6 +27,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * Merges small chunks as they age. It writes a merged chunk, reads it back, and only then deletes
  * what that contains. All state that matters is in the store, so any node can go on after any step.
  * One thread at a time.
+ *
+ * <p>If the store refuses to delete, merging goes on and the originals stay.
  */
 public final class ChunkMerger {
   /** The time between two rounds. */

@@ -25,6 +25,11 @@ import sh.crit.e2d.spi.storage.Store;
  * <p>A lock must not return to a former holder. So if a lease has gained or lost keys in the writes
  * that are lost, it does not keep those of the restored state.
  *
+ * <p>A long lease that nobody renews yet may hold locks or data. If its keys differ, they move to a
+ * lease that no client knows, so that both expire. With the old ID, a former holder could renew the
+ * lease while its lock runs out. When later states are given up on purpose, later renewals do not
+ * count.
+ *
  * @param revision of the state
  * @param asOf the time of the state's last write, or of its backup
  * @param now the time of the restore

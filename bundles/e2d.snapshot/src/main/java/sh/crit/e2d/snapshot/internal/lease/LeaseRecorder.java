@@ -24,6 +24,10 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 /**
  * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads
  * only news. Safe for several threads.
+ *
+ * <p>The record lies beside the chunks, so that earlier versions still read those. The remaining
+ * time is not written into a restored lease, because without etcd's checkpoints the lease would
+ * stay that short after each renewal.
  */
 public final class LeaseRecorder {
   /**

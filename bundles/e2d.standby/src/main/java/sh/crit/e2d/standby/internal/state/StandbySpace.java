@@ -15,6 +15,8 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * Keeps room in the database of a standby. The compactions of its primary are not among the
  * changes, so it makes its own: whenever the changes have taken an eighth of the room, it drops the
  * history before the previous time. Near the quota it drops all history. One thread at a time.
+ *
+ * <p>Repeating the primary's compactions would not help a standby with a smaller quota.
  */
 public final class StandbySpace {
 

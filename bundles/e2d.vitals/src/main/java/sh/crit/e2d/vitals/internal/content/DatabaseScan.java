@@ -24,6 +24,9 @@ import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
  * One pass over the files of all voters, slice by slice. A slice that differs is halved until
  * single records remain, and the {@link Witnesses} are asked for their keys. All nodes read a slice
  * at about the same time, so a compaction delays only the slices that it is working on.
+ *
+ * <p>Digests only find candidates, and the etcds confirm them, so a file that changes during the
+ * reading evicts nobody.
  */
 final class DatabaseScan {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseScan.class);

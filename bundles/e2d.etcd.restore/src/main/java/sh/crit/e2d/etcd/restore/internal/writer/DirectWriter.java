@@ -31,7 +31,14 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.etcd.KnownLeases;
 
-/** The writer for databases of etcd 3.4 to 3.7. */
+/**
+ * The writer for databases of etcd 3.4 to 3.7.
+ *
+ * <p>The bucket {@code key} is a log that is sorted by revision, and so are the changes. The writer
+ * indexes the backup's keys in a mapped file, checks each change against that index, and copies the
+ * records into a new file. Whether a database is left to a scratch etcd must not depend on a node's
+ * heap, because the two ways keep different leases without keys.
+ */
 public final class DirectWriter implements DatabaseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectWriter.class);
   private static final String OPERATION = "etcd.write";
