@@ -113,6 +113,7 @@ public final class OrderBench {
         new OwnerParts(
             () -> Optional.of(claimant -> StoreStanding.VACANT),
             new FileOwnerMemory(new NodeFiles(Path.of("/nonexistent")), scheduler::wallClock),
+            "",
             ""));
   }
 

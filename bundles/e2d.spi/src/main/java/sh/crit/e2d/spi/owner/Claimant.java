@@ -36,14 +36,19 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * What the node knows of machines.
    *
    * @param address its own, as in {@link Party#machines}
+   * @param fingerprint tells its machine from one at that address in another network; may be empty
    * @param present the clusters whose data the present nodes have, by address; empty for no data
    * @param gone the IDs of machines that never return
    * @param patience for how long an owner that has answered must be silent before it is restored
    */
   public record Place(
-      String address, Map<String, String> present, Set<String> gone, Duration patience) {
+      String address,
+      String fingerprint,
+      Map<String, String> present,
+      Set<String> gone,
+      Duration patience) {
     /** For a node that knows no machines. */
-    public static final Place UNKNOWN = new Place("", Map.of(), Set.of(), Duration.ZERO);
+    public static final Place UNKNOWN = new Place("", "", Map.of(), Set.of(), Duration.ZERO);
   }
 
   /**

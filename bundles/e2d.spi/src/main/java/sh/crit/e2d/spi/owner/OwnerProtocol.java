@@ -184,8 +184,8 @@ public final class OwnerProtocol {
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
             || askedAs.filter(former -> former.isAmong(before.rivals())).isPresent();
     Party owner = me.role() == Role.SERVING ? updated(record.owner(), me.party()) : record.owner();
-    return record
-        .with(owner, Math.max(record.timeline(), history.timeline()))
+    OwnerRecord next = record.with(owner, Math.max(record.timeline(), history.timeline()));
+    return (me.role() == Role.SERVING ? next.servedAt(me.place()) : next)
         .with(
             new Exchange(
                 before.asked(),
@@ -240,7 +240,7 @@ public final class OwnerProtocol {
     return new StoreStanding(
         verdict,
         record.owner().describe(),
-        verdict == Verdict.APART || OwnerRule.isGone(record.owner(), me.place())
+        verdict == Verdict.APART || OwnerRule.isGone(record, me.place())
             ? RestoreTrace.NONE
             : trace(record, history, me),
         record.replaced().stream()

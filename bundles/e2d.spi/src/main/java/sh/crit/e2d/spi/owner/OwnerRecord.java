@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.owner;
 
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import sh.crit.e2d.api.model.RestoreTrace;
  * The record of who owns a store. Questions and answers are part of it, so a claim that is written
  * under a condition cannot cross an answer.
  *
+ * @param fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest one in the store when the owner last wrote the record
  * @param replaced former owners, which ask before they start again; the latest first
@@ -19,6 +21,7 @@ import sh.crit.e2d.api.model.RestoreTrace;
  */
 public record OwnerRecord(
     Party owner,
+    Map<String, String> fingerprints,
     Reason reason,
     long millis,
     long timeline,
@@ -72,6 +75,7 @@ public record OwnerRecord(
     Objects.requireNonNull(owner, "owner");
     Objects.requireNonNull(reason, "reason");
     Objects.requireNonNull(exchange, "exchange");
+    fingerprints = fingerprints == null ? Map.of() : Map.copyOf(fingerprints);
     replaced = List.copyOf(replaced);
     mayReturn = List.copyOf(mayReturn);
   }
@@ -88,6 +92,7 @@ public record OwnerRecord(
             () ->
                 new OwnerRecord(
                     history.cluster(),
+                    Map.of(),
                     Reason.TIMELINE,
                     0,
                     history.timeline(),
@@ -105,11 +110,30 @@ public record OwnerRecord(
   }
 
   OwnerRecord with(Exchange next) {
-    return new OwnerRecord(owner, reason, millis, timeline, replaced, mayReturn, next);
+    return new OwnerRecord(
+        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, next);
   }
 
   OwnerRecord with(Party same, long highest) {
-    return new OwnerRecord(same, reason, millis, highest, replaced, mayReturn, exchange);
+    return new OwnerRecord(
+        same, fingerprints, reason, millis, highest, replaced, mayReturn, exchange);
+  }
+
+  /** Each node adds its own fingerprint, and forgets those of former members. */
+  OwnerRecord servedAt(Claimant.Place place) {
+    Map<String, String> known = new HashMap<>(fingerprints);
+    if (!place.fingerprint().isEmpty()) {
+      known.put(place.address(), place.fingerprint());
+    }
+    known.keySet().retainAll(owner.machines().keySet());
+    return new OwnerRecord(owner, known, reason, millis, timeline, replaced, mayReturn, exchange);
+  }
+
+  /** Whether the owner had another machine at this address, which may be in another network. */
+  boolean hadAnotherAt(Claimant.Place place) {
+    return !fingerprints
+        .getOrDefault(place.address(), place.fingerprint())
+        .equals(place.fingerprint());
   }
 
   /** An unrelated cluster that is given the store keeps no other from starting. */
@@ -123,6 +147,7 @@ public record OwnerRecord(
     boolean settled = why == Reason.ORDER || why == Reason.RETURN;
     return new OwnerRecord(
         next,
+        Map.of(),
         why,
         now,
         highest,

@@ -1,5 +1,6 @@
 package sh.crit.e2d.spi.owner;
 
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.spi.owner.OwnerRecord.Reason;
@@ -103,7 +104,7 @@ final class OwnerRule {
 
   private static Ruling unlessAlive(
       OwnerRecord record, Claimant me, Answer answer, Verdict ifAlive) {
-    return isGone(record.owner(), me.place())
+    return isGone(record, me.place())
         ? Ruling.free(Reason.PROOF)
         : byAnswer(answer, ifAlive, Reason.SILENCE);
   }
@@ -120,14 +121,19 @@ final class OwnerRule {
     return party.machines().containsKey(me.place().address());
   }
 
-  /** Whether each of its machines never returns, or is back without its data. */
-  static boolean isGone(Party owner, Claimant.Place place) {
+  /**
+   * Whether each of the owner's machines never returns, or is back without its data. A copy of its
+   * network has the same addresses, so those prove nothing to a node on another machine.
+   */
+  static boolean isGone(OwnerRecord record, Claimant.Place place) {
+    Party owner = record.owner();
+    Map<String, String> present = record.hadAnotherAt(place) ? Map.of() : place.present();
     return !owner.machines().isEmpty()
         && owner.machines().entrySet().stream()
             .allMatch(
                 machine ->
                     place.gone().contains(machine.getValue())
-                        || Optional.ofNullable(place.present().get(machine.getKey()))
+                        || Optional.ofNullable(present.get(machine.getKey()))
                             .filter(
                                 data ->
                                     data.isEmpty()

@@ -36,7 +36,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   OwnerParts parts() {
     long ready = sim.world().now() + sim.store().bundleDelay();
     return new OwnerParts(
-        () -> sim.world().now() < ready ? Optional.empty() : Optional.of(this), this, "");
+        () -> sim.world().now() < ready ? Optional.empty() : Optional.of(this), this, "", "");
   }
 
   @Override

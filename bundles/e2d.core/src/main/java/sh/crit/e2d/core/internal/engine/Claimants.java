@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.owner.Claimant.Role;
 import sh.crit.e2d.spi.owner.Party;
 
 /** Describes this node to the owner of its store. */
-record Claimants(EngineConfig config, EngineState at, String site) {
+record Claimants(EngineConfig config, EngineState at, OwnerParts parts) {
   /**
    * Returns what this node is.
    *
@@ -115,10 +115,12 @@ record Claimants(EngineConfig config, EngineState at, String site) {
             .filter(m -> m.state() == CloudMachine.State.GONE && !config.spec().keepsVolume())
             .map(CloudMachine::id)
             .collect(Collectors.toSet());
-    return new Claimant.Place(address(config.peerUrl()), data, gone, config.spec().healthTimeout());
+    return new Claimant.Place(
+        address(config.peerUrl()), parts.fingerprint(), data, gone, config.spec().healthTimeout());
   }
 
   private String address(String peerUrl) {
+    String site = parts.site();
     return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
   }
 }

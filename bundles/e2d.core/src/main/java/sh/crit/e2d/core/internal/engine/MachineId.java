@@ -1,9 +1,12 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,6 +19,29 @@ final class MachineId {
   private static final Logger LOG = LoggerFactory.getLogger(MachineId.class);
 
   private MachineId() {}
+
+  /**
+   * Tells this machine from one with the same address, which may come from the same image. If the
+   * result changes, a restore after a total loss only takes longer.
+   */
+  static String fingerprint() {
+    String card = "";
+    try {
+      for (NetworkInterface each :
+          NetworkInterface.networkInterfaces()
+              .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+              .toList()) {
+        byte[] address = each.getHardwareAddress();
+        if (address != null) {
+          card = HexFormat.of().formatHex(address);
+          break;
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("this machine has no network card: {}", e.toString());
+    }
+    return read(Path.of("/etc/machine-id"), read(Path.of("/proc/sys/kernel/hostname"), card));
+  }
 
   /** Makes a hash, because the operating system's ID must not become known to others. */
   static String read(Path file, String host) {

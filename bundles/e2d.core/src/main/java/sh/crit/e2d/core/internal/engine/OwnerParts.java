@@ -12,17 +12,28 @@ import sh.crit.e2d.spi.owner.StoreOwnership;
  *
  * @param service empty until the bundle for backups has started
  * @param site tells networks apart that have the same addresses; may be empty
+ * @param fingerprint of this machine, where there is no site; may be empty
  */
 public record OwnerParts(
-    Supplier<Optional<StoreOwnership>> service, OwnerMemory memory, String site) {
+    Supplier<Optional<StoreOwnership>> service,
+    OwnerMemory memory,
+    String site,
+    String fingerprint) {
   private static final Path KUBERNETES =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
+
+  /** For the machine on which this runs. */
+  public static OwnerParts ofThisMachine(
+      Supplier<Optional<StoreOwnership>> service, OwnerMemory memory, String peerUrl) {
+    String site = siteOf(peerUrl);
+    return new OwnerParts(service, memory, site, site.isEmpty() ? MachineId.fingerprint() : "");
+  }
 
   /**
    * Every machine has the same loopback addresses, and the pods of a chart have the same names in
    * every Kubernetes cluster.
    */
-  public static String siteOf(String peerUrl) {
+  private static String siteOf(String peerUrl) {
     if (peerUrl.matches(".*://(127\\.[\\d.]+|localhost|\\[::1]):\\d+")) {
       return MachineId.read(
           Path.of("/etc/machine-id"), MachineId.read(Path.of("/proc/sys/kernel/hostname"), ""));

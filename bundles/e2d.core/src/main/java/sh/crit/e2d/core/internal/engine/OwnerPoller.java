@@ -185,7 +185,7 @@ final class OwnerPoller {
       return;
     }
     membersAtRest = members;
-    Claimant now = new Claimants(config, at, parts.site()).of(known);
+    Claimant now = new Claimants(config, at, parts).of(known);
     if (claimant.filter(before -> before.with(now.past()).equals(now)).isEmpty()) {
       turns.refresh();
     }

@@ -121,10 +121,10 @@ final class CoreAssembly implements AutoCloseable {
         new StoreBackup(() -> !config.backupUrl().isEmpty(), services.snapshots()),
         services.questions(),
         services.vitals(),
-        new OwnerParts(
+        OwnerParts.ofThisMachine(
             services.ownership(),
             new FileOwnerMemory(files, scheduler::wallClock),
-            OwnerParts.siteOf(config.peerUrl())));
+            config.peerUrl()));
   }
 
   void start() {

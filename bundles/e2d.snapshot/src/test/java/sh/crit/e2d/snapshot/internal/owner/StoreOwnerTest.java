@@ -90,6 +90,25 @@ class StoreOwnerTest {
   }
 
   @Test
+  void aCopyOfTheNetworkIsNotTakenForTheOwnersMachines() {
+    Bench twin = first.beside("n1", 0);
+    twin.fingerprint = "another machine";
+    BackupNode empty = twin.node();
+    assertEquals(Verdict.ASKING, twin.turn(empty, EMPTY));
+    first.turn(owner, SERVING);
+    assertEquals(Verdict.TAKEN, twin.turn(empty, EMPTY));
+  }
+
+  @Test
+  void aRecordWithoutFingerprintsIsRead() throws Exception {
+    String text = Files.readString(record);
+    String former = text.replace("\"fingerprints\":{\"n1\":\"machine\"},", "");
+    assertTrue(former.length() < text.length(), text);
+    Files.writeString(record, former);
+    assertEquals(Verdict.OWNER, first.turn(first.node(), EMPTY));
+  }
+
+  @Test
   void theFormerHistoryCountsUntilTheNewOwnerHasABackup() throws Exception {
     Bench next = successor();
     assertEquals(first.backup(owner, 101).id(), newest());

@@ -56,6 +56,7 @@ public final class Bench {
   public String name = "n1";
   public boolean leads = true;
   public boolean companion;
+  public String fingerprint = "machine";
 
   /** Whether the address tells that all nodes have the same store, as that of a bucket does. */
   public boolean bucket;
@@ -158,7 +159,8 @@ public final class Bench {
         Party.of(role == Claimant.Role.EMPTY ? 0 : etcd.clusterId, etcd.term, name)
             .on(Map.of(name, ""));
     Claimant.Place place =
-        new Claimant.Place(name, Map.of(name, party.cluster()), Set.of(), Duration.ofMinutes(5));
+        new Claimant.Place(
+            name, fingerprint, Map.of(name, party.cluster()), Set.of(), Duration.ofMinutes(5));
     try {
       return node.ownership()
           .turn(new Claimant(party, role, Claimant.Intent.CLAIM, place, Claimant.Past.NONE))
