@@ -29,6 +29,7 @@ final class BackupRequests {
   private Optional<RetryPause> pause = Optional.empty();
   private Optional<RetryPause> firstWanted = Optional.empty();
   private OptionalLong firstSeen = OptionalLong.empty();
+  private volatile Runnable firstBackup;
   private Instant seen = Instant.EPOCH;
 
   BackupRequests(
@@ -41,7 +42,12 @@ final class BackupRequests {
     this.times = times;
     this.waiting = waiting;
     this.backupWanted = backupWanted;
+    this.firstBackup = backupWanted;
     this.problem = problem;
+  }
+
+  void requestFirstBy(Runnable request) {
+    firstBackup = request;
   }
 
   /** Requests a backup while the recording goes on. */
@@ -67,7 +73,7 @@ final class BackupRequests {
       LOG.info("requesting a first backup of this cluster, so that changes can be recorded");
       times.clear();
       waiting.start();
-      backupWanted.run();
+      firstBackup.run();
     }
     problem.accept(BackupState.FIRST_BACKUP_AWAITED);
   }

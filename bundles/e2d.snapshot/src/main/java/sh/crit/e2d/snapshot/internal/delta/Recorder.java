@@ -100,6 +100,11 @@ public final class Recorder {
     this.loss = listener;
   }
 
+  /** Requests a first backup in another way, because one that has begun serves too. Any thread. */
+  public void requestFirstBy(Runnable request) {
+    requests.requestFirstBy(request);
+  }
+
   /** Makes a turn store nothing if the member has turned out to differ during it. Any thread. */
   public void discardWhile(BooleanSupplier contradicted) {
     this.contradicted = contradicted;

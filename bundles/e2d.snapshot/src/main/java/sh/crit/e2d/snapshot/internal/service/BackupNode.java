@@ -323,6 +323,7 @@ public final class BackupNode {
     }
     Recorder made = new Recorder(interval, sources, timing, () -> leader.soon(), status::recorded);
     owner.onNewTimeline(made::noteNewBackup);
+    made.requestFirstBy(() -> leader.first());
     made.watchUsers(users());
     made.discardWhile(majority::isContradicted);
     made.onLoss(
@@ -504,11 +505,12 @@ public final class BackupNode {
     }
     followerBackups.rest();
     EtcdCluster.MemberStatus now = member.status();
-    if (listing.verifiedOf(now.clusterId()).isEmpty()
-        || listing
-            .newestOf(now.clusterId())
-            .filter(last -> last.origin().hasOtherEtcd(now.version()))
-            .isPresent()) {
+    if (listing.verifiedOf(now.clusterId()).isEmpty()) {
+      leader.first();
+    } else if (listing
+        .newestOf(now.clusterId())
+        .filter(last -> last.origin().hasOtherEtcd(now.version()))
+        .isPresent()) {
       leader.soon();
     }
   }

@@ -36,6 +36,7 @@ final class LeaderBackups {
 
   private final AtomicLong authVersion = new AtomicLong();
   private volatile long served;
+  private volatile boolean making;
   private volatile Optional<Schedule> schedule = Optional.empty();
 
   LeaderBackups(
@@ -74,6 +75,13 @@ final class LeaderBackups {
     schedule.ifPresent(Schedule::soon);
   }
 
+  /** Requests a cluster's first backup, unless that is being made. */
+  void first() {
+    if (!making) {
+      soon();
+    }
+  }
+
   /** Takes the next turn now, and returns at once. */
   void hurry() {
     schedule.ifPresent(Schedule::soon);
@@ -88,11 +96,16 @@ final class LeaderBackups {
   private void turn() throws E2dException {
     long requests = requested.get();
     Consumer<String> progress = line -> LOG.debug("backup: {}", line);
-    if (settings.auto() && requests == served) {
-      service.makeIfDue(progress);
-    } else {
-      service.makeScheduled(Topic.BACKUP, progress);
-      served = requests;
+    making = true;
+    try {
+      if (settings.auto() && requests == served) {
+        service.makeIfDue(progress);
+      } else {
+        service.makeScheduled(Topic.BACKUP, progress);
+        served = requests;
+      }
+    } finally {
+      making = false;
     }
     recorder.ifPresent(Recorder::noteNewBackup);
   }

@@ -56,6 +56,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
   /** Why it is aborted. */
   public String breaksBecause = "connection reset";
 
+  public Runnable duringSnapshot = () -> {};
   public boolean down;
   public boolean quorum = true;
   public int pages = 8;
@@ -87,6 +88,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
 
   @Override
   public Snapshot snapshot(String endpoint, Duration silence) {
+    duringSnapshot.run();
     byte[] bytes = snapshotBytes();
     InputStream stream =
         breaksAfter < 0
