@@ -10,6 +10,12 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // Java's usual way to start a process takes a helper program, which no longer fits once Java is
+    // updated. FORK costs each start half a second in page faults, but Java 25 warns of VFORK.
+    System.getProperties()
+        .putIfAbsent(
+            "jdk.lang.Process.launchMechanism",
+            Runtime.version().feature() < 25 ? "VFORK" : "FORK");
     LaunchLogging.quiet();
     Program program = new Program(ProcessEnvironment.ofProcess());
     // Exits explicitly, because libraries leave threads behind that would keep the JVM alive.
