@@ -115,6 +115,11 @@ public final class GossipComponent implements Gossip, Questions {
   }
 
   @Override
+  public boolean isOnLoopback() {
+    return node.isOnLoopback();
+  }
+
+  @Override
   public Subscription onChange(Runnable listener) {
     return node.onChange(listener);
   }

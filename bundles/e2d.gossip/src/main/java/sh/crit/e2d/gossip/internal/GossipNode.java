@@ -28,6 +28,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final boolean secured;
+  private final boolean onLoopback;
   private final PeerSightings sightings;
   private final MismatchedPeers mismatches;
   private final GroupJoiner membership;
@@ -52,10 +53,11 @@ final class GossipNode implements Gossip, AutoCloseable {
       LongSupplier clock,
       Duration interval) {
     this.secured = settings.caKey().isPresent() && !settings.plaintext();
+    this.onLoopback = settings.isOnLoopback();
     this.sightings = new PeerSightings(clock);
     this.mismatches = new MismatchedPeers(clock);
     this.throttle = new Throttle(clock, Duration.ofMinutes(1));
-    if (!secured) {
+    if (!secured && !onLoopback) {
       LOG.warn(
           "gossip is NOT SECURED: anyone who can reach {} can read and forge messages; {}",
           settings.bind(),
@@ -107,6 +109,11 @@ final class GossipNode implements Gossip, AutoCloseable {
             .findFirst()
             .orElse("");
     return new State(membership.listening().isPresent(), secured, problem);
+  }
+
+  @Override
+  public boolean isOnLoopback() {
+    return onLoopback;
   }
 
   @Override

@@ -23,6 +23,11 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
     this(bind, advertised, caKey, false);
   }
 
+  /** Asks no resolver, so any name but the usual one counts as open to other machines. */
+  boolean isOnLoopback() {
+    return bind.host().matches("localhost|127(\\.\\d{1,3}){3}|::1|(0:){7}1");
+  }
+
   static GossipSettings of(Config config) throws E2dException {
     String bindHost = config.bindHost().isBlank() ? "0.0.0.0" : config.bindHost().trim();
     return new GossipSettings(

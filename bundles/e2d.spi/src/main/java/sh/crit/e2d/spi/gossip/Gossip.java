@@ -44,6 +44,11 @@ public interface Gossip {
   /** The state of gossip itself. */
   State state();
 
+  /** Whether it listens only on loopback, so that no other machine can reach it. */
+  default boolean isOnLoopback() {
+    return false;
+  }
+
   /** Calls a listener when more than the time of a sighting has changed. */
   Subscription onChange(Runnable listener);
 

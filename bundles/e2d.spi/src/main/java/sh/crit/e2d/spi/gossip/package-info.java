@@ -1,6 +1,6 @@
 /** Membership and node state, shared between appliances. */
 @Export
-@Version("1.3.0")
+@Version("1.4.0")
 package sh.crit.e2d.spi.gossip;
 
 import org.osgi.annotation.bundle.Export;

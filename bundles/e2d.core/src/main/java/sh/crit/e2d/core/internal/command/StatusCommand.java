@@ -1,11 +1,13 @@
 package sh.crit.e2d.core.internal.command;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
@@ -16,6 +18,7 @@ import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
 
 /** Tells the state of the node. */
 @Component
@@ -23,11 +26,16 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 public final class StatusCommand implements Command {
   private final Appliance appliance;
   private final Optional<Snapshots> snapshots;
+  private final Optional<EtcdProcess> etcd;
 
   @Activate
-  public StatusCommand(@Reference Appliance appliance, @Reference Optional<Snapshots> snapshots) {
+  public StatusCommand(
+      @Reference Appliance appliance,
+      @Reference Optional<Snapshots> snapshots,
+      @Reference Optional<EtcdProcess> etcd) {
     this.appliance = appliance;
     this.snapshots = snapshots;
+    this.etcd = etcd;
   }
 
   @Override
@@ -40,8 +48,17 @@ public final class StatusCommand implements Command {
                 newest(BackupView::clusterId),
                 newest(BackupView::problem),
                 this::storedUntil,
+                this::isBundled,
                 screen),
         view -> view.state() == NodeStatus.RUNNING && view.alarms().isEmpty());
+  }
+
+  private boolean isBundled(String version) {
+    try {
+      return etcd.isPresent() && Files.exists(etcd.get().program().bundled(version));
+    } catch (E2dException e) {
+      return false;
+    }
   }
 
   private String newest(Function<BackupView, String> field) {

@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,12 +30,14 @@ public final class StatusText {
    *
    * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
    * @param backupProblem what is wrong with that backup; empty if nothing is
+   * @param bundled whether e2d comes with an etcd of a minor version, such as 3.6
    */
   public static String of(
       StatusView view,
       String backupCluster,
       String backupProblem,
       Supplier<String> storedUntil,
+      Predicate<String> bundled,
       TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
@@ -52,7 +55,8 @@ public final class StatusText {
     page.list("warnings", TextStyle.WARN, view.warnings());
     page.field("cluster", cluster(view));
     view.standby().ifPresent(part -> page.field("role", part.summary()));
-    view.companion().ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view));
+    view.companion()
+        .ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view, bundled));
     page.field("certificates", certificates(view, screen));
     page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
     if (!backupProblem.isEmpty()) {
@@ -81,8 +85,8 @@ public final class StatusText {
         && (keys.contains("snapshot.file") || keys.contains("snapshot.s3.endpoint"));
   }
 
-  private static void own(TextBuilder page, StatusView view) {
-    page.field("etcd", etcd(view));
+  private static void own(TextBuilder page, StatusView view, Predicate<String> bundled) {
+    page.field("etcd", etcd(view, bundled));
     page.field("peer URL", view.peerUrl());
     page.field("client URL", view.clientUrl());
     page.field("gossip", gossip(view));
@@ -140,16 +144,20 @@ public final class StatusText {
     return String.join(", ", parts);
   }
 
-  private static String etcd(StatusView view) {
+  private static String etcd(StatusView view, Predicate<String> bundled) {
     String version = view.etcdVersion().isEmpty() ? "version unknown" : view.etcdVersion();
     String process = view.etcdPid() == 0 ? "not running" : "pid " + view.etcdPid();
-    return version + ", " + process + (view.etcdPid() == 0 ? "" : support(version));
+    return version + ", " + process + (view.etcdPid() == 0 ? "" : support(version, bundled));
   }
 
-  private static String support(String version) {
+  /**
+   * Names the steps and no command, because {@code e2d upgrade} is refused before the first of
+   * them. A build without the next version is a trial, which has nothing to upgrade to.
+   */
+  private static String support(String version, Predicate<String> bundled) {
     Matcher old = UNSUPPORTED.matcher(version);
-    return old.matches()
-        ? "; no longer supported, see e2d upgrade 3." + (Integer.parseInt(old.group(1)) + 1)
+    return old.matches() && bundled.test("3." + (Integer.parseInt(old.group(1)) + 1))
+        ? "; no longer supported, see docs/operate/etcd-upgrades.md in the manual"
         : "";
   }
 

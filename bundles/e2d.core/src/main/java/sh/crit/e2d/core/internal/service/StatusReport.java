@@ -257,7 +257,7 @@ final class StatusReport {
   private List<String> warnings(List<String> refused, List<String> alarms) {
     List<String> warnings = new ArrayList<>(refused);
     Gossip.State gossip = parts.gossip().state();
-    if (!gossip.secured()) {
+    if (!gossip.secured() && !parts.gossip().isOnLoopback()) {
       warnings.add(
           "gossip is neither encrypted nor authenticated: set caKey; if allowPlaintext is set,"
               + " remove it when the cluster has changed to TLS");

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.service.HealthView;
@@ -33,6 +35,8 @@ import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 class TextTest {
+  private static final Predicate<String> NO_ETCD = version -> false;
+
   @Test
   void formatsTheStatusOfARunningNode() {
     assertEquals(
@@ -42,7 +46,7 @@ class TextTest {
         warnings
           - backups are not encrypted
         cluster        cdf818194e3a8c32, 2 of 3 members, leader alpha
-        etcd           3.5.30, pid 4242; no longer supported, see e2d upgrade 3.6
+        etcd           3.5.30, pid 4242
         peer URL       https://10.0.0.1:2380
         client URL     https://10.0.0.1:2379
         gossip         10.0.0.1:7980 (encrypted)
@@ -244,7 +248,8 @@ class TextTest {
   void statusSaysUpToWhenWritesAreStored() {
     TextLayout screen = TextLayout.PLAIN.at(Instant.parse("2026-01-02T03:06:10Z"));
     String text =
-        StatusText.of(SampleViews.running(), "", "", () -> fail("the store is asked"), screen);
+        StatusText.of(
+            SampleViews.running(), "", "", () -> fail("the store is asked"), NO_ETCD, screen);
 
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
     assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
@@ -252,14 +257,26 @@ class TextTest {
     StatusView later =
         SampleViews.running(
             new StatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
-    text = StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", screen);
+    text =
+        StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
     assertTrue(text.contains("revision 4711, as of 2026-01-02T03:06:05Z (5 s ago)\n"), text);
     assertFalse(
-        StatusText.of(later, "", "may hold wrong data", () -> "", screen)
+        StatusText.of(later, "", "may hold wrong data", () -> "", NO_ETCD, screen)
             .contains("at least up to"));
-    assertTrue(StatusText.of(later, "f0", "", () -> "", screen).contains("of a former cluster"));
+    assertTrue(
+        StatusText.of(later, "f0", "", () -> "", NO_ETCD, screen).contains("of a former cluster"));
     assertTrue(status(later, screen).contains("at least up to revision 4711\n"));
+  }
+
+  @Test
+  void statusAdvisesAnUpgradeOnlyToAnEtcdThatComesWithE2d() {
+    Function<String, String> beside =
+        other ->
+            StatusText.of(SampleViews.running(), "", "", () -> "", other::equals, TextLayout.PLAIN);
+
+    assertTrue(beside.apply("3.6").contains("3.5.30, pid 4242; no longer supported, see docs"));
+    assertTrue(beside.apply("3.5").contains("3.5.30, pid 4242\n"));
   }
 
   @Test
@@ -273,6 +290,7 @@ class TextTest {
                 "",
                 "",
                 () -> "",
+                NO_ETCD,
                 TextLayout.PLAIN)
             .contains("safe in store  nothing for certain"));
     assertTrue(
@@ -281,6 +299,7 @@ class TextTest {
                 "",
                 "",
                 () -> "",
+                NO_ETCD,
                 TextLayout.PLAIN)
             .contains("safe in store  writes at least"));
   }
@@ -347,6 +366,6 @@ class TextTest {
   }
 
   private static String status(StatusView view, TextLayout screen) {
-    return StatusText.of(view, "", "", () -> "", screen);
+    return StatusText.of(view, "", "", () -> "", NO_ETCD, screen);
   }
 }
