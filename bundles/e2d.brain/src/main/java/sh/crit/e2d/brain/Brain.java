@@ -12,6 +12,7 @@ import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.brain.internal.context.Zones;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Makes the decisions. Stateless and pure: the same arguments always give the same decision. */
 public final class Brain {
@@ -67,7 +68,7 @@ public final class Brain {
   private static Decision paused(Decision decision) {
     List<String> waitingFor = new ArrayList<>();
     waitingFor.add(
-        "the operator: this node is paused, use e2d resume to continue"
+        WaitingState.PAUSED.of()
             + decision.step().map(s -> "; it would " + s.describe()).orElse(""));
     waitingFor.addAll(decision.waitingFor());
     return new Decision(

@@ -107,7 +107,8 @@ class HealingTest {
     cluster.n2.stance = Stance.ACTIVE;
     cluster.spec = cluster.spec.withHealing(false);
     assertNoStepFor(60);
-    assertTrue(cluster.last.waitingFor().get(0).endsWith("does not " + TAKE));
+    assertTrue(
+        cluster.last.waitingFor().get(0).contains("does not " + TAKE + "; do that yourself"));
     cluster.spec = cluster.spec.withHealing(true);
     assertStepWithin(1, TAKE);
   }

@@ -15,6 +15,8 @@ import sh.crit.e2d.brain.internal.context.MemberElsewhere;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
 import sh.crit.e2d.brain.internal.recovery.Recovery;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Local data that etcd cannot use (situation 8). A cluster with a quorum does not need it: this
@@ -22,11 +24,6 @@ import sh.crit.e2d.brain.internal.recovery.Recovery;
  * the data stays where it is, because some of it may be needed.
  */
 final class CorruptData {
-  private static final String WAY_ON =
-      "the operator: stop e2d, rename the directory member in dataDir, and start e2d again, which"
-          + " restores the last of e2d snapshot list. Its file snap/db may have later writes; to"
-          + " restore those, first copy it to a new place and set snapshot.file to that";
-
   private CorruptData() {}
 
   static Decision decide(RuleContext context, String detail) {
@@ -45,9 +42,14 @@ final class CorruptData {
         List.of("this node does not start etcd, because its data is damaged: " + detail);
     String reason = "the data directory is corrupt";
     return context.size() == 1
-        ? new DecisionBuilder(context, Situation.CORRUPT_DATA).refuse(reason, refused, WAY_ON)
+        ? new DecisionBuilder(context, Situation.CORRUPT_DATA)
+            .refuse(reason, refused, WaitingState.DAMAGED_DATA.of())
         : new DecisionBuilder(context, Situation.CORRUPT_DATA)
-            .hold(reason, refused, "a quorum of its cluster, so that this node can join again");
+            .hold(
+                reason,
+                refused,
+                WaitingState.QUORUM.of(
+                    "a quorum of its cluster, so that this node can join again"));
   }
 
   private static Decision besideCluster(
@@ -70,7 +72,7 @@ final class CorruptData {
       return builder.wait(
           NodeStatus.JOINING,
           "the data directory is corrupt",
-          List.of("a new reading of the cluster"));
+          List.of(WaitingState.MOMENT.of("a new reading of the cluster")));
     }
     Optional<Member> listed =
         cluster.members().stream()
@@ -96,9 +98,10 @@ final class CorruptData {
       return builder.wait(
           NodeStatus.WAITING,
           "the data directory is corrupt, but the cluster's leader has this node's peer URL",
-          List.of("another leader, or another address for this node"));
+          List.of(
+              WaitingState.SHARED_ADDRESS.of("another leader, or another address for this node")));
     }
-    Optional<String> alive = MemberElsewhere.reasonToWait(context, cluster, listed);
+    Optional<Awaited> alive = MemberElsewhere.reasonToWait(context, cluster, listed);
     if (alive.isPresent()) {
       return builder.wait(
           "the data directory is corrupt, and its member runs on another node", alive.get());

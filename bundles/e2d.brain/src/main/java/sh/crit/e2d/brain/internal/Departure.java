@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.Turnover.Condition;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Rules for a node whose machine has a notice, and for the only member of a cluster that was
@@ -135,7 +136,7 @@ final class Departure {
     String reason = reason(context) + ", so it takes no seat";
     return unusedSeat(context)
         .map(step -> builder.step(NodeStatus.WAITING, reason, step))
-        .orElseGet(() -> builder.wait(reason, "the platform"));
+        .orElseGet(() -> builder.wait(reason, WaitingState.PLATFORM.of()));
   }
 
   /** Whether it has been this member's turn for so long, or there is no time left for that. */
@@ -150,7 +151,8 @@ final class Departure {
       return withoutData(context, builder);
     }
     if (holds(context, Condition.STORED)) {
-      return builder.wait(reason(context) + ", and it has nothing more to store", "the platform");
+      return builder.wait(
+          reason(context) + ", and it has nothing more to store", WaitingState.PLATFORM.of());
     }
     boolean interrupted = context.platform().notice() == MachineNotice.INTERRUPTION;
     if (context.hasStore()
@@ -177,7 +179,8 @@ final class Departure {
         me.map(m -> DepartureTurn.obstacle(context, m).orElse("some seconds")).orElse("a quorum");
     return meanwhile.step().isPresent()
         ? meanwhile
-        : meanwhile.alsoWaitingFor(List.of(awaited + ", because " + reason(context)));
+        : DecisionBuilder.alsoWaiting(
+            meanwhile, List.of(WaitingState.DEPARTURE.of(awaited, reason(context))));
   }
 
   private static Decision leave(
@@ -185,10 +188,13 @@ final class Departure {
     String reason = reason(context);
     List<Member> others = Leaving.healthyOthers(context, cluster, me);
     if (others.isEmpty()) {
-      return builder.wait(NodeStatus.RUNNING, reason, List.of("the platform"));
+      return builder.wait(NodeStatus.RUNNING, reason, List.of(WaitingState.PLATFORM.of()));
     }
     if (!context.readingIsAfterLastStep() || cluster.leaderId() == 0) {
-      return builder.wait(NodeStatus.DEGRADED, reason, List.of("a new reading of the cluster"));
+      return builder.wait(
+          NodeStatus.DEGRADED,
+          reason,
+          List.of(WaitingState.MOMENT.of("a new reading of the cluster")));
     }
     if (cluster.leaderId() == me.id()) {
       return builder.step(NodeStatus.DEGRADED, reason, new Step.MoveLeader(cluster, others.get(0)));
@@ -196,7 +202,9 @@ final class Departure {
     return hasWaited(context, DRAINED) && Tenures.givesUpSeat(context, me)
         ? builder.step(NodeStatus.DEGRADED, reason, new Step.Leave(cluster, me))
         : builder.wait(
-            NodeStatus.DEGRADED, reason, List.of("clients to turn to the other members"));
+            NodeStatus.DEGRADED,
+            reason,
+            List.of(WaitingState.MOMENT.of("clients to turn to the other members")));
   }
 
   private static String reason(RuleContext context) {

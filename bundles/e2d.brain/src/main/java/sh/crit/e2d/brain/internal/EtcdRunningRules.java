@@ -29,15 +29,14 @@ import sh.crit.e2d.brain.internal.recovery.DataMembers;
 import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
 import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.brain.internal.recovery.VotersGone;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
 final class EtcdRunningRules {
   /** An etcd that was started this recently is still starting, not failing. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-  private static final String RECOVERY =
-      "or, if the missing members are lost for good, the operator: e2d recover on the node with"
-          + " the freshest data";
 
   private EtcdRunningRules() {}
 
@@ -82,7 +81,10 @@ final class EtcdRunningRules {
         ? new DecisionBuilder(context, Situation.REMOVED)
             .step(NodeStatus.DEGRADED, reason + ", and etcd does not detect that", new Step.Halt())
         : new DecisionBuilder(context, Situation.REMOVED)
-            .wait(NodeStatus.DEGRADED, reason, List.of("etcd to detect that it was removed"));
+            .wait(
+                NodeStatus.DEGRADED,
+                reason,
+                List.of(WaitingState.MOMENT.of("etcd to detect that it was removed")));
   }
 
   private static Decision running(RuleContext context, ClusterReading cluster, Member me) {
@@ -138,9 +140,10 @@ final class EtcdRunningRules {
             "the cluster has a quorum, but the local etcd "
                 + cause.orElse("is not connected to it"),
             List.of(
-                cause.isPresent()
-                    ? "the local etcd to answer again"
-                    : "the local etcd to catch up or to reach its peers"));
+                WaitingState.SICKNESS.of(
+                    cause.isPresent()
+                        ? "the local etcd to answer again"
+                        : "the local etcd to catch up or to reach its peers")));
   }
 
   private static Optional<String> whyNotServing(MeasuredNode self) {
@@ -193,7 +196,9 @@ final class EtcdRunningRules {
       return builder.wait(
           NodeStatus.LEARNER,
           "the cluster was recovered without this learner",
-          List.of("the leader's node to remove it, so that it can join again"));
+          List.of(
+              WaitingState.OTHER_NODE.of(
+                  "the leader's node to remove it, so that it can join again")));
     }
     // Also where no voter is wanted: the leader's node finds a learner only at its listed address.
     Optional<Decision> moved = AddressChange.haltLearner(context, me);
@@ -203,16 +208,22 @@ final class EtcdRunningRules {
     if (cluster.voters() >= Tenures.seats(context, cluster)) {
       return builder.wait(
           NodeStatus.LEARNER,
-          "the cluster has its " + context.size() + " voters; this node stays a learner",
-          List.of("a voter to leave"));
+          "the cluster has its "
+              + HumanText.count(context.size(), "voter")
+              + "; this node stays a learner",
+          List.of(WaitingState.SPARE.of("a voter to leave")));
     }
     if (!context.readingIsAfterLastStep()) {
       return builder.wait(
-          NodeStatus.LEARNER, "learner, catching up", List.of("a new reading of the cluster"));
+          NodeStatus.LEARNER,
+          "learner, catching up",
+          List.of(WaitingState.MOMENT.of("a new reading of the cluster")));
     }
     if (context.checkup().isLeaderDisputed(cluster)) {
       return builder.wait(
-          NodeStatus.LEARNER, "the members' data differs", List.of(Healing.UNDISPUTED_LEADER));
+          NodeStatus.LEARNER,
+          "the members' data differs",
+          List.of(WaitingState.SICKNESS.of(Healing.UNDISPUTED_LEADER)));
     }
     return builder.step(
         NodeStatus.LEARNER, "learner, catching up", new Step.Promote(cluster, me.id()));
@@ -226,7 +237,7 @@ final class EtcdRunningRules {
               context.seen().isPasswordRefusedHere()
                   ? NodeStatus.PASSWORD_REFUSED
                   : "etcd does not let this node see the cluster, so it changes nothing",
-              List.of("a user of etcd: " + context.lockout().get()));
+              List.of(WaitingState.LOCKED_OUT.of(context.lockout().get())));
     }
     return Recovery.decide(context)
         .or(() -> AddressChange.inspectData(context))
@@ -237,27 +248,32 @@ final class EtcdRunningRules {
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
     boolean young = runs < STARTING_NANOS;
     List<String> missing = DataMembers.of(context).missing();
-    String waitingFor =
-        missing.isEmpty()
-            ? "a quorum: " + context.clusterFact().problem()
-            : "members not present: " + String.join(", ", missing);
-    return new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
-        .wait(
-            young ? NodeStatus.STARTING : NodeStatus.DEGRADED,
-            young ? "etcd is starting" : "etcd runs, but sees no quorum; this node changes nothing",
-            !young
-                    && (!missing.isEmpty() || isLearner(context))
-                    && context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()
-                ? List.of(waitingFor, remedy(context))
-                : List.of(waitingFor))
-        .alsoWaitingFor(young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
+    Awaited waitingFor =
+        WaitingState.QUORUM.of(
+            missing.isEmpty()
+                ? "a quorum: " + context.clusterFact().problem()
+                : "members not present: " + String.join(", ", missing));
+    Decision waiting =
+        new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
+            .wait(
+                young ? NodeStatus.STARTING : NodeStatus.DEGRADED,
+                young
+                    ? "etcd is starting"
+                    : "etcd runs, but sees no quorum; this node changes nothing",
+                !young
+                        && (!missing.isEmpty() || isLearner(context))
+                        && context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()
+                    ? List.of(waitingFor, remedy(context))
+                    : List.of(waitingFor));
+    return DecisionBuilder.alsoWaiting(
+        waiting, young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
   }
 
   /** What the operator can do about members that stay away. */
-  static String remedy(RuleContext context) {
+  static Awaited remedy(RuleContext context) {
     return isLearner(context)
-        ? "or, if voters are lost for good, the operator: e2d recover on a voter, or e2d forget if none is left"
-        : RECOVERY;
+        ? WaitingState.RECOVERY_BY_VOTER.of()
+        : WaitingState.RECOVERY.of("or, if the missing members are lost for good");
   }
 
   /** An etcd that has never seen a quorum does not tell about its data. */

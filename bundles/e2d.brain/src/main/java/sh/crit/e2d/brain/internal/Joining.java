@@ -22,6 +22,9 @@ import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
 import sh.crit.e2d.brain.internal.healing.Healing;
 import sh.crit.e2d.brain.internal.healing.UselessMember;
 import sh.crit.e2d.brain.internal.recovery.AddressChange;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Rules for a node without data while a cluster has a quorum (situations 5, 9, 19). */
 final class Joining {
@@ -42,7 +45,7 @@ final class Joining {
           .wait(
               NodeStatus.JOINING,
               "joining cluster " + HexId.format(cluster.clusterId()),
-              List.of("a new reading of the cluster"));
+              List.of(WaitingState.MOMENT.of("a new reading of the cluster")));
     }
     Optional<Member> listed =
         cluster.members().stream().filter(m -> m.isAt(context.self().peerUrl())).findFirst();
@@ -147,12 +150,12 @@ final class Joining {
       return new DecisionBuilder(context, Situation.ADDRESS_TAKEN_OVER)
           .wait(
               "the cluster's leader has this node's peer URL, but no etcd runs here",
-              "another leader, or another address for this node");
+              WaitingState.SHARED_ADDRESS.of("another leader, or another address for this node"));
     }
     boolean otherName = !listed.name().isEmpty() && !listed.name().equals(context.self().name());
     DecisionBuilder builder =
         new DecisionBuilder(context, otherName ? Situation.ADDRESS_TAKEN_OVER : Situation.JOINS);
-    Optional<String> alive = MemberElsewhere.reasonToWait(context, cluster, listed);
+    Optional<Awaited> alive = MemberElsewhere.reasonToWait(context, cluster, listed);
     if (alive.isPresent()) {
       return builder.wait(
           "member "
@@ -175,29 +178,38 @@ final class Joining {
     String id = HexId.format(cluster.clusterId());
     if (cluster.members().size() >= Tenures.seats(context, cluster)) {
       return builder.wait(
-          "cluster " + id + " has its " + context.size() + " members; this node is a spare",
-          "a member to leave the cluster");
+          "cluster "
+              + id
+              + " has its "
+              + HumanText.count(context.size(), "member")
+              + "; this node is a spare",
+          WaitingState.SPARE.of("a member to leave the cluster"));
     }
     Optional<Member> learner = cluster.members().stream().filter(Member::learner).findFirst();
     if (learner.isPresent()) {
       return builder.wait(
           NodeStatus.JOINING,
           "another node is joining cluster " + id,
-          List.of("learner " + HexId.format(learner.get().id()) + " to be promoted or removed"));
+          List.of(
+              WaitingState.OTHER_NODE.of(
+                  "learner " + HexId.format(learner.get().id()) + " to be promoted or removed")));
     }
     if (context.checkup().isLeaderDisputed(cluster)) {
-      return builder.wait("the members' data differs", Healing.UNDISPUTED_LEADER);
+      return builder.wait(
+          "the members' data differs", WaitingState.SICKNESS.of(Healing.UNDISPUTED_LEADER));
     }
     Optional<String> spare = UselessMember.preferredSpare(context);
     if (spare.isPresent()) {
-      return builder.wait("this node was sick just now", "the spare " + spare.get() + " to join");
+      return builder.wait(
+          "this node was sick just now",
+          WaitingState.OTHER_NODE.of("the spare " + spare.get() + " to join"));
     }
     return Replacement.betterSpare(context, cluster)
         .map(
             better ->
                 builder.wait(
                     "another zone has fewer voters than this node's",
-                    "the spare " + better + " to join"))
+                    WaitingState.MOMENT.of("the spare " + better + " to join")))
         .orElseGet(() -> addLearner(context, cluster));
   }
 
@@ -212,23 +224,22 @@ final class Joining {
                 + " has "
                 + cluster.members().size()
                 + " of "
-                + context.size()
-                + " members",
+                + HumanText.count(context.size(), "member"),
             new Step.AddLearner(cluster, context.self().peerUrl()));
     return adding.step().isPresent()
         ? adding
-        : adding.alsoWaitingFor(missingVoters(context, cluster));
+        : DecisionBuilder.alsoWaiting(adding, missingVoters(context, cluster));
   }
 
   /**
    * etcd adds no member while a voter is missing, and the leader removes no voter if too few would
    * remain.
    */
-  private static List<String> missingVoters(RuleContext context, ClusterReading cluster) {
+  private static List<Awaited> missingVoters(RuleContext context, ClusterReading cluster) {
     return cluster.members().stream()
         .filter(m -> !m.learner() && FailureDetector.isAbsent(context, m))
         .map(m -> m.name().isEmpty() ? HexId.format(m.id()) : m.name())
-        .map(name -> "member " + name + " to come back; if it is lost for good: e2d remove " + name)
+        .map(name -> WaitingState.LOST_MEMBER.of("member " + name + " to come back", name))
         .toList();
   }
 

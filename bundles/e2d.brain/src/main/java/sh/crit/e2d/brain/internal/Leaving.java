@@ -18,14 +18,15 @@ import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.MemberElsewhere;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Rules for a node that the operator ordered to leave. It moves leadership away, removes its
  * member, and moves its data aside.
  */
 final class Leaving {
-  private static final String RESUME = "the operator: use e2d resume to let this node join again";
-
   private Leaving() {}
 
   static Decision decide(RuleContext context) {
@@ -49,7 +50,10 @@ final class Leaving {
       return leave(context, cluster.get(), me.get());
     }
     return running
-        ? wait(context, "the cluster has removed this member", "etcd to detect it")
+        ? wait(
+            context,
+            "the cluster has removed this member",
+            WaitingState.MOMENT.of("etcd to detect it"))
         : new DecisionBuilder(context, Situation.REMOVED)
             .step(
                 NodeStatus.WAITING,
@@ -85,13 +89,16 @@ final class Leaving {
           .wait(
               NodeStatus.WAITING,
               "this node has no data and was ordered to leave its cluster",
-              List.of("a reading of the cluster, which may still list this node", RESUME));
+              List.of(
+                  WaitingState.QUORUM.of(
+                      "a reading of the cluster, which may still list this node"),
+                  WaitingState.LEFT.of("")));
     }
     return cluster.get().members().stream()
         .filter(m -> m.isAt(context.self().peerUrl()))
         .findFirst()
         .map(listed -> leaveEmpty(context, cluster.get(), listed))
-        .orElseGet(() -> wait(context, "this node has left its cluster", RESUME));
+        .orElseGet(() -> wait(context, "this node has left its cluster", WaitingState.LEFT.of("")));
   }
 
   /** This node does not remove the member at its address while that runs on another node. */
@@ -108,20 +115,18 @@ final class Leaving {
         .orElseGet(() -> leave(context, cluster, listed));
   }
 
-  private static String missing(RuleContext context, DataDescriptor data) {
+  private static Awaited missing(RuleContext context, DataDescriptor data) {
     boolean notIts = data.isIntact() && context.cluster().isPresent();
     if (data.state() != DataDescriptor.State.CORRUPT && !notIts) {
-      return "a quorum, to leave the cluster; or " + RESUME;
+      return WaitingState.LEFT.of("a quorum, to leave the cluster; or ");
     }
-    return "the operator: the data here is "
-        + (notIts ? "not of the running cluster" : "corrupt")
-        + "; use e2d remove on another node";
+    return WaitingState.CANNOT_LEAVE.of(notIts ? "not of the running cluster" : "corrupt");
   }
 
   private static Decision leave(RuleContext context, ClusterReading cluster, Member me) {
     String reason = "this node was ordered to leave cluster " + HexId.format(cluster.clusterId());
     if (!context.readingIsAfterLastStep()) {
-      return wait(context, reason, "a new reading of the cluster");
+      return wait(context, reason, WaitingState.MOMENT.of("a new reading of the cluster"));
     }
     if (me.learner()) {
       return step(context, reason, new Step.Leave(cluster, me));
@@ -131,11 +136,11 @@ final class Leaving {
       return wait(
           context,
           reason,
-          others.size()
-              + " of the other "
-              + (cluster.voters() - 1)
-              + " voters are present, too few for a quorum without this one; "
-              + RESUME);
+          WaitingState.LEFT.of(
+              others.size()
+                  + " of the other "
+                  + HumanText.count(cluster.voters() - 1, "voter is", "voters are")
+                  + " present, too few for a quorum without this one; start the others, or "));
     }
     return cluster.leaderId() == me.id()
         ? step(context, reason, new Step.MoveLeader(cluster, others.get(0)))
@@ -165,7 +170,7 @@ final class Leaving {
     return new DecisionBuilder(context, Situation.NONE).step(NodeStatus.DEGRADED, reason, step);
   }
 
-  private static Decision wait(RuleContext context, String reason, String what) {
+  private static Decision wait(RuleContext context, String reason, Awaited what) {
     return new DecisionBuilder(context, Situation.NONE).wait(reason, what);
   }
 }

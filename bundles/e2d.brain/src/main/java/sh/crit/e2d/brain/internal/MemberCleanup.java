@@ -20,7 +20,9 @@ import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.brain.internal.context.Zones;
+import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Maintains a cluster that has a quorum. Only the leader's node does this. It removes dead members,
@@ -115,13 +117,13 @@ final class MemberCleanup {
               NodeStatus.DEGRADED,
               why,
               List.of(
-                  "the member; "
-                      + cluster.voters()
-                      + " voters are the minimum for a cluster of "
-                      + context.size()
-                      + ", and no node can join while one is missing. If it is"
-                      + " lost for good: e2d remove "
-                      + (dead.get().name().isEmpty()
+                  WaitingState.LOST_MEMBER.of(
+                      "the member; "
+                          + HumanText.count(cluster.voters(), "voter is", "voters are")
+                          + " the minimum for a cluster of "
+                          + context.size()
+                          + ", and no node can join while one is missing",
+                      dead.get().name().isEmpty()
                           ? HexId.format(dead.get().id())
                           : dead.get().name()))));
     }
@@ -149,15 +151,25 @@ final class MemberCleanup {
         || cluster.members().stream().anyMatch(m -> Tenures.givesUpSeat(context, m))) {
       return Optional.empty();
     }
-    List<String> undecided =
+    List<Awaited> undecided =
         cluster.members().stream()
             .filter(m -> m.id() != cluster.leaderId())
             .filter(m -> context.nodeOf(m).filter(p -> agrees(context, p)).isEmpty())
-            .map(m -> "node " + label(m) + " to be configured with " + context.size() + " members")
+            .map(
+                m ->
+                    WaitingState.CONFIGURATION.of(
+                        "node "
+                            + label(m)
+                            + " to be configured with "
+                            + HumanText.count(context.size(), "member")))
             .toList();
     DecisionBuilder builder = new DecisionBuilder(context, Situation.SIZE_REDUCED);
     String why =
-        "the cluster has " + cluster.voters() + " voters, and " + context.size() + " are wanted";
+        "the cluster has "
+            + cluster.voters()
+            + " voters, and "
+            + HumanText.count(context.size(), "is", "are")
+            + " wanted";
     if (!undecided.isEmpty()) {
       return Optional.of(builder.wait(NodeStatus.RUNNING, why, undecided));
     }

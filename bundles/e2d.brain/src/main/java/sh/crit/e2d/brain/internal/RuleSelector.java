@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.internal.healing.Healing;
 import sh.crit.e2d.brain.internal.recovery.NoClusterRules;
 import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.brain.internal.recovery.VotersGone;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Chooses the rules for the state of the local etcd and its data. */
 public final class RuleSelector {
@@ -65,7 +66,7 @@ public final class RuleSelector {
               .wait(
                   NodeStatus.STARTING,
                   "the data directory is not known yet",
-                  List.of("a readable data directory: " + data.detail()));
+                  List.of(WaitingState.RETRY.of("a readable data directory: " + data.detail())));
       case CORRUPT -> CorruptData.decide(context, data.detail());
       case INTACT ->
           context

@@ -24,6 +24,9 @@ import sh.crit.e2d.brain.internal.recovery.ForeignData;
 import sh.crit.e2d.brain.internal.recovery.QuorumLossDetector;
 import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.brain.internal.recovery.Successors;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Rules for intact data without a running etcd (situations 2, 6, 7, 10, 14, 15). */
 final class StoppedMemberRules {
@@ -97,7 +100,8 @@ final class StoppedMemberRules {
       return new DecisionBuilder(context, Situation.REMOVED)
           .wait(
               "etcd says that this member was removed from its cluster",
-              "a quorum that confirms it; until then the data stays where it is");
+              WaitingState.QUORUM.of(
+                  "a quorum that confirms it; until then the data stays where it is"));
     }
     Decision decision =
         Successors.refuse(context)
@@ -128,7 +132,8 @@ final class StoppedMemberRules {
       return new DecisionBuilder(context, Situation.REMOVED)
           .wait(
               "a fresher copy of cluster " + cluster + " does not list this member",
-              "a quorum that confirms it; until then the data stays where it is");
+              WaitingState.QUORUM.of(
+                  "a quorum that confirms it; until then the data stays where it is"));
     }
     if (dataMembers.voters() == 1 && dataMembers.majorityHere()) {
       return DivergedClusters.beforeSoleVoter(context)
@@ -149,15 +154,7 @@ final class StoppedMemberRules {
 
   private static Decision majority(RuleContext context, DataMembers dataMembers) {
     return new DecisionBuilder(context, Situation.POWER_CYCLE)
-        .step(
-            NodeStatus.STARTING,
-            dataMembers.holders()
-                + " of "
-                + dataMembers.voters()
-                + " members of cluster "
-                + HexId.format(context.data().clusterId())
-                + " are present with their data",
-            new Step.StartExisting());
+        .step(NodeStatus.STARTING, presence(context, dataMembers), new Step.StartExisting());
   }
 
   /** What prevents a start because members have other addresses than the data lists. */
@@ -173,9 +170,9 @@ final class StoppedMemberRules {
               () ->
                   Optional.of(
                       new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                          .wait(NodeStatus.WAITING, loss.describe(), loss.doubts())));
+                          .wait(NodeStatus.WAITING, loss.describe(), loss.awaited())));
     }
-    List<String> unknown = AddressChange.unknownEtcds(context);
+    List<Awaited> unknown = AddressChange.unknownEtcds(context);
     if (!unknown.isEmpty()) {
       return Optional.of(
           new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
@@ -231,27 +228,27 @@ final class StoppedMemberRules {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
               "etcd does not let this node see the cluster, so it changes nothing",
-              "a user of etcd: " + context.lockout().get());
+              WaitingState.LOCKED_OUT.of(context.lockout().get()));
     }
-    String cluster = HexId.format(context.data().clusterId());
-    return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
-        .wait(
-            NodeStatus.WAITING,
-            "only "
-                + dataMembers.holders()
-                + " of "
-                + dataMembers.voters()
-                + " members of cluster "
-                + cluster
-                + " are present with their data",
-            dataMembers.missing().isEmpty()
-                ? List.of("the other members of the cluster")
-                : List.of(
-                    "members not present with data: "
-                        + String.join(", ", dataMembers.missing())
-                        + (context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()
-                            ? "; " + EtcdRunningRules.remedy(context)
-                            : "")))
-        .alsoWaitingFor(context.goneMachines().doubts());
+    boolean overdue = context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos();
+    Awaited members =
+        dataMembers.missing().isEmpty()
+            ? WaitingState.QUORUM.of("the other members of the cluster")
+            : WaitingState.QUORUM
+                .of("members not present with data: " + String.join(", ", dataMembers.missing()))
+                .or(overdue ? "; " + EtcdRunningRules.remedy(context) : "");
+    return DecisionBuilder.alsoWaiting(
+        new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+            .wait("only " + presence(context, dataMembers), members),
+        context.goneMachines().doubts());
+  }
+
+  private static String presence(RuleContext context, DataMembers dataMembers) {
+    String cluster = " of cluster " + HexId.format(context.data().clusterId());
+    return dataMembers.holders()
+        + " of "
+        + HumanText.count(
+            dataMembers.voters(), "member" + cluster + " is", "members" + cluster + " are")
+        + " present with their data";
   }
 }

@@ -27,6 +27,21 @@ public final class HumanText {
         : String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
   }
 
+  /** A number with its noun, such as {@code 1 voter} or {@code 3 voters}. */
+  public static String count(long number, String noun) {
+    return count(number, noun, noun + "s");
+  }
+
+  /** Likewise where more changes than an s, as in {@code 1 node is} and {@code 3 nodes are}. */
+  public static String count(long number, String one, String several) {
+    return number + " " + (number == 1 ? one : several);
+  }
+
+  /** Keys are many, so their digits are grouped, as in {@code 12,000 keys}. */
+  public static String keys(long count) {
+    return String.format(Locale.ROOT, count == 1 ? "%,d key" : "%,d keys", count);
+  }
+
   /** Rounds down to one unit, such as {@code 42 ms}, {@code 90 s}, {@code 36 h}, {@code 3 days}. */
   public static String duration(Duration time) {
     if (time.toHours() >= 2) {

@@ -56,4 +56,14 @@ class HumanTextTest {
 
     assertEquals(text, HumanText.withoutFractions(text));
   }
+
+  @Test
+  void onlyOneIsSingular() {
+    assertEquals("0 voters", HumanText.count(0, "voter"));
+    assertEquals("1 voter", HumanText.count(1, "voter"));
+    assertEquals("1 node is", HumanText.count(1, "node is", "nodes are"));
+    assertEquals("3 nodes are", HumanText.count(3, "node is", "nodes are"));
+    assertEquals("1 key", HumanText.keys(1));
+    assertEquals("12,000 keys", HumanText.keys(12_000));
+  }
 }

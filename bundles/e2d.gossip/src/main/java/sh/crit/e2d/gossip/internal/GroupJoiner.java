@@ -197,7 +197,7 @@ final class GroupJoiner {
       joined.join();
       problem = "";
       LOG.info(
-          "gossip listens on {} as {}, {} nodes in view",
+          "gossip listens on {} as {}; nodes in view: {}",
           settings.bind(),
           settings.advertised(),
           joined.size());

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
@@ -59,8 +60,8 @@ record CertsInitCommand(ProgramContext context) implements ProgramCommand {
     if (caLife.compareTo(life) < 0) {
       throw CommandParser.usage(
           "the authority would be valid for "
-              + caLife.toDays()
-              + " days and its certificates for "
+              + HumanText.count(caLife.toDays(), "day")
+              + " and its certificates for "
               + life.toDays()
               + "; --ca-days must be at least --days");
     }

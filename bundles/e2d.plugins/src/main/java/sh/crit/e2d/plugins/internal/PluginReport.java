@@ -55,8 +55,11 @@ final class PluginReport {
         new ArrayList<>(wrong.stream().limit(MAX_WARNINGS).map(PluginReport::warning).toList());
     if (wrong.size() > MAX_WARNINGS) {
       lines.add(
-          (wrong.size() - MAX_WARNINGS)
-              + " more files of plugins/ are not active; e2d plugins lists them");
+          HumanText.count(
+                  wrong.size() - MAX_WARNINGS,
+                  "more file of plugins/ is",
+                  "more files of plugins/ are")
+              + " not active; e2d plugins lists them");
     }
     return lines;
   }

@@ -18,6 +18,7 @@ import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
@@ -119,6 +120,6 @@ record ServiceSources(BundleContext context) implements BundleSources {
     throw BundleErrors.of(
         ErrorCode.STORAGE_UNUSABLE,
         url,
-        "no storage serves '" + url + "'; waiting for a plugin in plugins/");
+        WaitingState.PLUGIN.of("no storage serves '" + url + "'").line());
   }
 }

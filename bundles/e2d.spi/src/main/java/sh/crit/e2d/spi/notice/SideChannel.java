@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.osgi.annotation.versioning.ConsumerType;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Writes lines that the appliance can do without, such as its log, in their order and on a thread
@@ -216,7 +217,7 @@ public final class SideChannel implements WarningSource {
       return List.of();
     }
     if (dropped > 0) {
-      parts.add(dropped + (dropped == 1 ? " line was dropped" : " lines were dropped"));
+      parts.add(HumanText.count(dropped, "line was", "lines were") + " dropped");
     }
     parts.add(setup.remedy());
     return List.of(String.join("; ", parts));

@@ -72,6 +72,20 @@ class OneNodeIT {
     assertEquals(node.peerUrl(), member.get("peerUrl").getAsString());
   }
 
+  /** It is set up like the node of the quickstart. The log's other lines are etcd's own. */
+  @Test
+  @Order(0)
+  void aNewNodeOnLoopbackWarnsOfNothing() throws IOException {
+    String status = node.bin("e2d", "status").orFail();
+    assertFalse(status.contains("warnings") || status.contains("waiting for"), status);
+    assertFalse(status.contains("no longer supported") || status.contains("1 members"), status);
+    assertEquals(
+        List.of(),
+        Files.readAllLines(node.dataDir().resolve("e2d/log/e2d.log")).stream()
+            .filter(line -> line.matches("\\S+ (WARN|ERROR) .*") && !line.contains("] etcd - "))
+            .toList());
+  }
+
   @Test
   @Order(2)
   void aShellWithoutATerminalPrintsOnlyTheAnswer() {

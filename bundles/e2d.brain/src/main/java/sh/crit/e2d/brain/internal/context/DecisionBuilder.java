@@ -8,6 +8,8 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Builds decisions, with the parts that all of them have in common. */
 public final class DecisionBuilder {
@@ -25,14 +27,14 @@ public final class DecisionBuilder {
     if (context.nowNanos() >= memory.retries().notBeforeNanos()) {
       return decision(status, reason, Optional.of(step), List.of());
     }
-    String wait =
+    String attempt =
         Decision.NEXT_ATTEMPT
             + step.describe()
             + (memory.retries().failures() > 0
                 ? " after failure " + memory.retries().failures()
                 : "")
             + lastProblem();
-    return decision(status, reason, Optional.empty(), List.of(wait));
+    return decision(status, reason, Optional.empty(), List.of(WaitingState.RETRY.of(attempt)));
   }
 
   /** Nothing to do and nothing to wait for. */
@@ -40,51 +42,70 @@ public final class DecisionBuilder {
     return decision(NodeStatus.RUNNING, reason, Optional.empty(), List.of());
   }
 
-  public Decision wait(NodeStatus status, String reason, List<String> waitingFor) {
-    List<String> all = new ArrayList<>(waitingFor);
+  public Decision wait(NodeStatus status, String reason, List<Awaited> waitingFor) {
+    List<Awaited> all = new ArrayList<>(waitingFor);
     if (context.bootstrapOverdue() && !context.etcd().running()) {
-      all.add("the operator: bootstrapTimeout has passed without a cluster");
+      all.add(WaitingState.OVERDUE.of());
     }
     return decision(status, reason, Optional.empty(), all);
   }
 
-  public Decision wait(String reason, String waitingFor) {
+  public Decision wait(String reason, Awaited waitingFor) {
     return wait(NodeStatus.WAITING, reason, List.of(waitingFor));
+  }
+
+  /** The same decision, with more to wait for. */
+  public static Decision alsoWaiting(Decision decision, List<Awaited> more) {
+    List<String> all = new ArrayList<>(decision.waitingFor());
+    all.addAll(lines(more));
+    return new Decision(
+        decision.situation(),
+        decision.status(),
+        decision.reason(),
+        decision.step(),
+        all,
+        decision.refused(),
+        decision.memory());
   }
 
   /** Refuses a problem that only the operator can solve. */
   public Decision refuse(String reason, List<String> refused) {
-    return refuse(reason, refused, "the operator");
+    return refuse(reason, refused, WaitingState.CONTRADICTION.of());
   }
 
   /** The same, with what the operator has to do. */
-  public Decision refuse(String reason, List<String> refused, String waitingFor) {
+  public Decision refuse(String reason, List<String> refused, Awaited waitingFor) {
     return refusal(NodeStatus.REFUSED, reason, refused, List.of(waitingFor));
   }
 
   /** Refuses until something happens that solves the problem. */
-  public Decision hold(String reason, List<String> refused, String waitingFor) {
+  public Decision hold(String reason, List<String> refused, Awaited waitingFor) {
     return refusal(NodeStatus.WAITING, reason, refused, List.of(waitingFor));
   }
 
   /** What runs keeps running, but there is a contradiction that only the operator can solve. */
   public Decision contest(String reason, List<String> refused) {
-    return refusal(NodeStatus.DEGRADED, reason, refused, List.of("the operator"));
+    return refusal(NodeStatus.DEGRADED, reason, refused, List.of(WaitingState.CONTRADICTION.of()));
   }
 
   private Decision refusal(
-      NodeStatus status, String reason, List<String> refused, List<String> waitingFor) {
+      NodeStatus status, String reason, List<String> refused, List<Awaited> waitingFor) {
     List<String> all = new ArrayList<>(refused);
     ConfigurationConflicts.all(context).stream().filter(c -> !all.contains(c)).forEach(all::add);
     return new Decision(
-        situation, status, reason, Optional.empty(), waitingFor, all, context.memory());
+        situation, status, reason, Optional.empty(), lines(waitingFor), all, context.memory());
   }
 
   private Decision decision(
-      NodeStatus status, String reason, Optional<Step> step, List<String> waitingFor) {
+      NodeStatus status, String reason, Optional<Step> step, List<Awaited> waitingFor) {
     List<String> refused = new ArrayList<>(ConfigurationConflicts.all(context));
     refused.addAll(DuplicateMembers.lines(context));
-    return new Decision(situation, status, reason, step, waitingFor, refused, context.memory());
+    return new Decision(
+        situation, status, reason, step, lines(waitingFor), refused, context.memory());
+  }
+
+  private static List<String> lines(List<Awaited> waitingFor) {
+    return waitingFor.stream().map(Awaited::line).toList();
   }
 
   private String lastProblem() {

@@ -9,6 +9,8 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Placement;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Placements;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Tells which nodes and members never return, because their machines are gone.
@@ -70,23 +72,25 @@ public final class GoneMachines {
   }
 
   /** What keeps the proof from counting without a quorum; empty if nothing is proven anyway. */
-  public List<String> doubts() {
+  public List<Awaited> doubts() {
     if (placements.all().noneMatch(p -> !p.machine().isEmpty() && placements.isGone(p))) {
       return List.of();
     }
     Fact<List<CloudMachine>> list =
         context.platform().machines().within(LIST_COUNTS_NANOS, context.nowNanos());
     if (list.value().isEmpty()) {
-      return List.of("the platform's list of machines: " + list.problem());
+      return List.of(
+          WaitingState.DISCOVERY.of("the platform's list of machines: " + list.problem()));
     }
     long listed =
         context.clusterPeers().stream().filter(p -> context.platform().lists(p.gossip())).count();
     if (!context.platform().lists(context.self().gossip())
         || listed < Math.min(context.clusterPeers().size(), context.size() - 1)) {
-      return List.of("the platform to list the machines of the present nodes; see e2d discover");
+      return List.of(
+          WaitingState.DISCOVERY.of("the platform to list the machines of the present nodes"));
     }
     return unheard().stream()
-        .map(m -> "machine " + m.id() + ", which may hold data, to run e2d or to be terminated")
+        .map(m -> WaitingState.UNHEARD_MACHINE.of(m.id() + ", which may hold data,"))
         .toList();
   }
 

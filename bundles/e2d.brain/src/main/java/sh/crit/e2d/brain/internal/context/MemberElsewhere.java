@@ -6,6 +6,8 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Checks whether a member that is listed at this node's address runs on another node. If a node's
@@ -16,7 +18,7 @@ public final class MemberElsewhere {
   private MemberElsewhere() {}
 
   /** What to wait for before the member may be removed. Empty when nothing shows that it runs. */
-  public static Optional<String> reasonToWait(
+  public static Optional<Awaited> reasonToWait(
       RuleContext context, ClusterReading cluster, Member listed) {
     return holding(context, cluster, listed)
         .or(() -> answering(cluster, listed))
@@ -24,46 +26,48 @@ public final class MemberElsewhere {
   }
 
   /** Includes silent nodes, because unreachable does not mean dead. */
-  private static Optional<String> holding(
+  private static Optional<Awaited> holding(
       RuleContext context, ClusterReading cluster, Member listed) {
-    Stream<String> present =
+    Stream<Awaited> present =
         DuplicateMembers.holders(context.present(), cluster.clusterId(), listed.id())
             .filter(p -> !DuplicateMembers.isHere(context, p))
-            .map(p -> label(p) + " holds that member's data" + advice());
-    Stream<String> silent =
+            .map(p -> WaitingState.MEMBER_ELSEWHERE.of(label(p) + " holds that member's data"));
+    Stream<Awaited> silent =
         DuplicateMembers.holders(context.silent(), cluster.clusterId(), listed.id())
             .filter(p -> !DuplicateMembers.isHere(context, p))
-            .map(p -> label(p) + " held that member's data when it was last heard" + advice());
+            .map(
+                p ->
+                    WaitingState.MEMBER_ELSEWHERE.of(
+                        label(p) + " held that member's data when it was last heard"));
     return Stream.concat(present, silent).findFirst();
   }
 
   /** No etcd runs here, so one that answers as this member runs on another node. */
-  private static Optional<String> answering(ClusterReading cluster, Member listed) {
+  private static Optional<Awaited> answering(ClusterReading cluster, Member listed) {
     return Optional.of(cluster.endpoint())
         .filter(listed.clientUrls()::contains)
         .map(
             url ->
-                "the member answers at "
-                    + url
-                    + ": that etcd to stop, or another address for this node");
+                WaitingState.SHARED_ADDRESS.of(
+                    "the member answers at "
+                        + url
+                        + ": that etcd to stop, or another address for this node"));
   }
 
   /** A node with the member's name, whose data is not known yet, may hold that member's data. */
-  private static Optional<String> nodeWithSameName(RuleContext context, Member listed) {
+  private static Optional<Awaited> nodeWithSameName(RuleContext context, Member listed) {
     return context.present().stream()
         .filter(p -> !listed.name().isEmpty() && p.name().equals(listed.name()))
         .filter(p -> !DuplicateMembers.isHere(context, p))
         .filter(p -> p.data().state() == DataDescriptor.State.UNKNOWN)
         .findFirst()
-        .map(p -> label(p) + " has that member's name: the node to announce its data");
+        .map(
+            p ->
+                WaitingState.OTHER_NODE.of(
+                    label(p) + " has that member's name: the node to announce its data"));
   }
 
   private static String label(NodeInfo peer) {
     return "node " + peer.name() + " at " + peer.gossip();
-  }
-
-  private static String advice() {
-    return ": the member's new address in the cluster, or that data to be moved away if it is only a"
-        + " copy; if that node is lost for good, e2d remove of the member on another node";
   }
 }

@@ -10,7 +10,9 @@ import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Keeps a node from restoring or starting a cluster beside the one that owns the backup store
@@ -51,7 +53,10 @@ public final class StoreOwners {
   public static Optional<Decision> claim(RuleContext context) {
     return is(context, Verdict.FREE)
         ? Optional.of(
-            wait(context, SuccessorSigns.CLAIMING, "the backup store to name this cluster"))
+            wait(
+                context,
+                SuccessorSigns.CLAIMING,
+                WaitingState.MOMENT.of("the backup store to name this cluster")))
         : Optional.empty();
   }
 
@@ -61,9 +66,7 @@ public final class StoreOwners {
             wait(
                 context,
                 SuccessorSigns.OWNER_ASKED,
-                owner(context)
-                    + BackupState.TO_ANSWER
-                    + ", for half a minute; if the store takes no writes, only e2d takeover ends this"))
+                WaitingState.OWNER_ASKED.of(owner(context) + BackupState.TO_ANSWER)))
         : refuse(context);
   }
 
@@ -81,7 +84,7 @@ public final class StoreOwners {
                   "etcd is not started, because "
                       + owner(context)
                       + " has replaced this one while it was down"),
-              "the operator: stop e2d here and move the data directory away; or, to go on with the data here, stop that cluster and run e2d takeover"));
+              WaitingState.REPLACED.of()));
     }
     String rival = context.store().value().orElseThrow().rival();
     String end =
@@ -95,10 +98,7 @@ public final class StoreOwners {
         builder.refuse(
             SuccessorSigns.OWNER_LIVES,
             List.of("nothing is restored, because the backups belong to " + owner(context)),
-            "the operator: to join that cluster, let discovery name its nodes; "
-                + COPY
-                + "; to replace it, stop it and run e2d takeover here; "
-                + end));
+            WaitingState.STORE_TAKEN.of(COPY, end)));
   }
 
   /**
@@ -118,19 +118,16 @@ public final class StoreOwners {
 
   /** Waits for a store that has not answered, or that refuses the question. */
   public static Decision awaitStore(RuleContext context) {
-    String choices =
-        context.store().isPending()
-            ? ""
-            : "; the owner can be asked only in a store that takes writes; "
-                + COPY
-                + "; if it is gone, run e2d takeover on each node";
+    String owner = "the backup store to name its owner: " + context.store().problem();
     return wait(
         context,
         SuccessorSigns.OWNER_ASKED,
-        "the backup store to name its owner: " + context.store().problem() + choices);
+        context.store().isPending()
+            ? WaitingState.MOMENT.of(owner)
+            : WaitingState.OWNER_UNKNOWN.of(owner, COPY));
   }
 
-  private static Decision wait(RuleContext context, String reason, String what) {
+  private static Decision wait(RuleContext context, String reason, Awaited what) {
     boolean failed = context.store().value().isEmpty() && !context.store().isPending();
     NodeStatus busy = context.data().isIntact() ? NodeStatus.STARTING : NodeStatus.RESTORING;
     return new DecisionBuilder(context, Situation.STORE_OWNED)

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Tells which nodes stay and which go, and how many seats there are for them. */
 public final class Tenures {
@@ -92,14 +93,12 @@ public final class Tenures {
               builder.wait(
                   NodeStatus.STARTING,
                   "this node's machine is not known yet",
-                  List.of("an answer of discovery")));
+                  List.of(WaitingState.DISCOVERY.of("an answer of discovery"))));
       case UNLISTED ->
           Optional.of(
               builder.wait(
                   "discovery does not name this machine, so it takes no seat",
-                  "discovery to name "
-                      + context.self().gossip().host()
-                      + ": add the machine to the group, or give it the tags; see e2d discover"));
+                  WaitingState.UNLISTED.of(context.self().gossip().host())));
       default -> Optional.empty();
     };
   }

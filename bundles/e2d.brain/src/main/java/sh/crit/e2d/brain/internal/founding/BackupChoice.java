@@ -19,6 +19,8 @@ import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Chooses the backup that a new cluster starts with, or none: the best that any present node can
@@ -131,7 +133,7 @@ public final class BackupChoice {
    * restored. Empty otherwise.
    */
   public static Optional<Decision> waitForStore(RuleContext context) {
-    Optional<String> choice = RejectedChanges.awaited(context);
+    Optional<Awaited> choice = RejectedChanges.awaited(context);
     if (choice.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
       return Optional.of(
           new DecisionBuilder(context, FoundingFromBackup.situation(context, true))
@@ -140,7 +142,7 @@ public final class BackupChoice {
                       + " order",
                   choice.get()));
     }
-    Optional<String> doubts = DoubtedStates.awaited(context);
+    Optional<Awaited> doubts = DoubtedStates.awaited(context);
     if (doubts.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
       return Optional.of(
           new DecisionBuilder(context, FoundingFromBackup.situation(context, true))
@@ -152,11 +154,12 @@ public final class BackupChoice {
             new DecisionBuilder(context, Situation.NO_USABLE_BACKUP)
                 .wait(
                     "a backup is configured, so this node founds no empty cluster by itself",
-                    "the backup store: "
-                        + context.seen().backup().problem()
-                        + (isEarly(context) || InPlaceRestore.decidedOrder(context).isPresent()
-                            ? ""
-                            : OR_EMPTY)));
+                    WaitingState.STORE
+                        .of("the backup store: " + context.seen().backup().problem())
+                        .with(
+                            isEarly(context) || InPlaceRestore.decidedOrder(context).isPresent()
+                                ? ""
+                                : OR_EMPTY)));
   }
 
   /**
@@ -224,9 +227,11 @@ public final class BackupChoice {
         new DecisionBuilder(context, FoundingFromBackup.situation(context))
             .wait(
                 "too few nodes can read backup " + backup + " to begin with it",
-                String.join(", ", without)
-                    + " to read it from the store, or caKey on all nodes (without allowPlaintext):"
-                    + " where etcd uses TLS, only secured gossip sends backups"));
+                WaitingState.CONFIGURATION.of(
+                    String.join(", ", without)
+                        + " to read it from the store, or caKey on all nodes (without"
+                        + " allowPlaintext): where etcd uses TLS, only secured"
+                        + " gossip sends backups")));
   }
 
   private static boolean isNew(RuleContext context, KnownBackups.SilentNode untold) {
@@ -235,15 +240,15 @@ public final class BackupChoice {
     return untold.reading() || now - since <= context.spec().healthTimeout().toNanos();
   }
 
-  private static List<String> lines(List<KnownBackups.SilentNode> untold, String last) {
-    List<String> lines =
+  private static List<Awaited> lines(List<KnownBackups.SilentNode> untold, String last) {
+    List<Awaited> lines =
         new ArrayList<>(untold.stream().map(KnownBackups.SilentNode::line).toList());
-    lines.set(lines.size() - 1, lines.get(lines.size() - 1) + last);
+    lines.set(lines.size() - 1, lines.get(lines.size() - 1).with(last));
     return lines;
   }
 
   /** Proposals that do not match what this node knows. */
-  static List<String> contradictions(RuleContext context, List<NodeInfo> peers) {
+  static List<Awaited> contradictions(RuleContext context, List<NodeInfo> peers) {
     return peers.stream()
         .filter(p -> !p.founding().committed())
         .flatMap(
@@ -256,12 +261,13 @@ public final class BackupChoice {
         .filter(b -> b.founders().get(0).name().equals(peer.name()));
   }
 
-  private static String line(RuleContext context, NodeInfo peer, Ballot ballot) {
+  private static Awaited line(RuleContext context, NodeInfo peer, Ballot ballot) {
     if (peer.backup().isEmpty()) {
-      return peer.name()
-          + " and this node to see the same backup store: it proposes to found a cluster "
-          + (ballot.restores() ? "from a" : "without a")
-          + " backup; snapshot.file must be the same on all nodes";
+      return WaitingState.CONFIGURATION.of(
+          peer.name()
+              + " and this node to see the same backup store: it proposes to found a cluster "
+              + (ballot.restores() ? "from a" : "without a")
+              + " backup; snapshot.file must be the same on all nodes");
     }
     String what = ballot.restores() ? "backup " + ballot.backup() : "an empty cluster";
     String instead =
@@ -272,6 +278,7 @@ public final class BackupChoice {
                 + (ballot.restores()
                     ? ""
                     : " (or, for an empty cluster, e2d bootstrap --new here)");
-    return peer.name() + ", which proposes " + what + ", to propose " + instead;
+    return WaitingState.OTHER_NODE.of(
+        peer.name() + ", which proposes " + what + ", to propose " + instead);
   }
 }

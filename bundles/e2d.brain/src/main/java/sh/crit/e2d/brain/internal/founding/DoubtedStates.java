@@ -8,6 +8,8 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.BackupState.Offer;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * States that only the operator may choose, such as the newest keys with former users. A node
@@ -30,7 +32,7 @@ public final class DoubtedStates {
   }
 
   /** What the nodes wait for before they restore that state, in words; empty if they need not. */
-  public static Optional<String> awaited(RuleContext context, Offer state) {
+  public static Optional<Awaited> awaited(RuleContext context, Offer state) {
     if (!chosen(context).isEmpty()) {
       return Optional.empty();
     }
@@ -40,7 +42,8 @@ public final class DoubtedStates {
                 && store.newest().filter(own -> isOfSameBackup(own.id(), state.id())).isPresent();
     Optional<BackupState> own = context.seen().backup().value().filter(doubts);
     if (own.isPresent()) {
-      return own.flatMap(BackupState::choice).map(asked -> "the operator: " + asked.why());
+      return own.flatMap(BackupState::choice)
+          .map(asked -> WaitingState.BACKUP_CHOICE.of(asked.why()));
     }
     List<String> nodes =
         context.clusterPeers().stream()
@@ -50,12 +53,13 @@ public final class DoubtedStates {
     return nodes.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "the operator: e2d status on %s tells what speaks against %s, and the choices"
-                .formatted(String.join(" or ", nodes), state.id()));
+            WaitingState.BACKUP_CHOICE.of(
+                "e2d status on %s tells what speaks against %s, and the choices"
+                    .formatted(String.join(" or ", nodes), state.id())));
   }
 
   /** The same for the best known state. */
-  public static Optional<String> awaited(RuleContext context) {
+  public static Optional<Awaited> awaited(RuleContext context) {
     return KnownBackups.best(context).flatMap(best -> awaited(context, best));
   }
 

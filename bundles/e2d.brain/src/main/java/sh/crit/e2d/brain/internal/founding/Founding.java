@@ -19,6 +19,9 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.recovery.NoClusterRules;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * All nodes agree on one list of founders before any of them starts etcd (situations 1 and 13).
@@ -56,12 +59,12 @@ public final class Founding {
         empty(context).stream().filter(p -> NonFounders.takesPart(context, p)).toList();
     List<Ballot.Founder> all = founders(context, peers);
     DecisionBuilder builder = new DecisionBuilder(context, FoundingFromBackup.situation(context));
-    List<String> missing = NonFounders.missing(context, Founding::isEmpty);
+    List<Awaited> missing = NonFounders.missing(context, Founding::isEmpty);
     if (!missing.isEmpty()) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(NodeStatus.WAITING, presence(context, all), missing);
     }
-    List<String> twice = claimedTwice(all);
+    List<Awaited> twice = claimedTwice(all);
     if (!twice.isEmpty()) {
       return builder.wait(NodeStatus.WAITING, "nodes contradict each other", twice);
     }
@@ -69,7 +72,7 @@ public final class Founding {
       return builder.wait(
           NodeStatus.FOUNDING,
           "committed to found a cluster that has not come up",
-          List.of("the other founders, with or without data"));
+          List.of(WaitingState.SILENT_NODE.of("the other founders, with or without data")));
     }
     Optional<Ballot> better = betterProposal(context, peers, all);
     if (better.isPresent()) {
@@ -127,8 +130,8 @@ public final class Founding {
     boolean nonFounders = empty(context).size() + 1 > all.size();
     return all.size()
         + " of "
-        + context.size()
-        + " nodes are present"
+        + HumanText.count(context.size(), "node is", "nodes are")
+        + " present"
         + (nonFounders ? " and take part" : "");
   }
 
@@ -141,15 +144,19 @@ public final class Founding {
   }
 
   /** If two candidates had the same name or address, the cluster would lack a member. */
-  private static List<String> claimedTwice(List<Ballot.Founder> all) {
+  private static List<Awaited> claimedTwice(List<Ballot.Founder> all) {
     Set<String> seen = new TreeSet<>();
-    List<String> twice = new ArrayList<>();
+    List<Awaited> twice = new ArrayList<>();
     for (Ballot.Founder founder : all) {
       if (!seen.add(founder.name())) {
-        twice.add("another name for one of the nodes named " + founder.name());
+        twice.add(
+            WaitingState.SHARED_ADDRESS.of(
+                "another name for one of the nodes named " + founder.name()));
       }
       if (!seen.add(founder.peerUrl())) {
-        twice.add("another peer URL for one of the nodes at " + founder.peerUrl());
+        twice.add(
+            WaitingState.SHARED_ADDRESS.of(
+                "another peer URL for one of the nodes at " + founder.peerUrl()));
       }
     }
     return twice;
@@ -267,11 +274,13 @@ public final class Founding {
           context.state().founding().current().stream()
               .flatMap(b -> b.founders().stream())
               .filter(f -> !list.contains(f))
-              .map(f -> "node " + f.name() + " at " + f.peerUrl())
+              .map(f -> WaitingState.SILENT_NODE.of("node " + f.name() + " at " + f.peerUrl()))
               .toList());
     }
     return builder.step(
-        NodeStatus.FOUNDING, "all " + list.size() + " nodes are present", new Step.Vote(next));
+        NodeStatus.FOUNDING,
+        list.size() == 1 ? "the only node is present" : "all " + list.size() + " nodes are present",
+        new Step.Vote(next));
   }
 
   /**
@@ -292,18 +301,20 @@ public final class Founding {
 
   private static Decision awaitVotes(
       RuleContext context, List<NodeInfo> peers, Ballot own, DecisionBuilder builder) {
-    List<String> without =
+    List<Awaited> without =
         Stream.concat(
                 peers.stream()
                     .filter(p -> own.includes(p.peerUrl()))
                     .filter(p -> p.founding().current().filter(own::isSame).isEmpty())
-                    .map(p -> "the promise of " + p.name()),
+                    .map(p -> WaitingState.OTHER_NODE.of("the promise of " + p.name())),
                 BackupChoice.contradictions(context, peers).stream())
             .toList();
     return builder.wait(
         NodeStatus.FOUNDING,
         "proposed to found cluster " + own.name(),
-        without.isEmpty() ? List.of("a majority of the founders") : without);
+        without.isEmpty()
+            ? List.of(WaitingState.OTHER_NODE.of("a majority of the founders"))
+            : without);
   }
 
   private static Decision awaitProposal(
@@ -312,15 +323,21 @@ public final class Founding {
       List<Ballot.Founder> all,
       DecisionBuilder builder) {
     Optional<Ballot> own = context.state().founding().current();
-    List<String> waits = new ArrayList<>();
+    List<Awaited> waits = new ArrayList<>();
     waits.add(
-        own.isPresent() ? "the promises of all founders" : "the proposal of " + all.get(0).name());
+        WaitingState.OTHER_NODE.of(
+            own.isPresent()
+                ? "the promises of all founders"
+                : "the proposal of " + all.get(0).name()));
     if (own.isEmpty()) {
       KnownBackups.untold(context).forEach(untold -> waits.add(untold.line()));
     }
     waits.addAll(BackupChoice.contradictions(context, peers));
     own.filter(b -> FoundingFromBackup.isGivenUp(context, b))
-        .map(b -> all.get(0).name() + " to propose another backup than " + b.backup())
+        .map(
+            b ->
+                WaitingState.OTHER_NODE.of(
+                    all.get(0).name() + " to propose another backup than " + b.backup()))
         .ifPresent(waits::add);
     return builder.wait(
         NodeStatus.FOUNDING,

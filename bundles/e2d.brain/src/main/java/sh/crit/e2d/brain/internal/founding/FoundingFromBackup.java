@@ -17,6 +17,7 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.StoreOwners;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * A cluster that starts with a backup (situations 3, 4 and 12). It is founded like an empty one, by
@@ -58,12 +59,15 @@ public final class FoundingFromBackup {
     String backup = ballot.backup();
     Step prepare = new Step.Prepare(ballot);
     return isGone(context, ballot)
-        ? builder
-            .step(
-                NodeStatus.WAITING, "backup " + backup + " is gone, and there is no other", prepare)
-            .alsoWaitingFor(
-                List.of(
-                    "backup " + backup + ", or another one, in the store" + BackupChoice.OR_EMPTY))
+        ? DecisionBuilder.alsoWaiting(
+            builder.step(
+                NodeStatus.WAITING,
+                "backup " + backup + " is gone, and there is no other",
+                prepare),
+            List.of(
+                WaitingState.STORE
+                    .of("backup " + backup + ", or another one, in the store")
+                    .with(BackupChoice.OR_EMPTY)))
         : builder.step(
             NodeStatus.RESTORING, reason + "; backup " + backup + " is being restored", prepare);
   }

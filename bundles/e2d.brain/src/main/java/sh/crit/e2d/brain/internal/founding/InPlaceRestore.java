@@ -18,6 +18,8 @@ import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Restores a backup in place of a running cluster, by the operator's order (situation 21).
@@ -120,13 +122,8 @@ public final class InPlaceRestore {
         .filter(r -> stuck && decision.step().isEmpty())
         .map(
             r ->
-                decision.alsoWaitingFor(
-                    List.of(
-                        "the operator, if backup "
-                            + r.backup()
-                            + " is lost: the data that was moved aside for it is complete, in"
-                            + " e2d/aside/*-made-way of each node; docs/repair/recovery.md in the manual says"
-                            + " how to continue with it")))
+                DecisionBuilder.alsoWaiting(
+                    decision, List.of(WaitingState.LOST_BACKUP.of(r.backup()))))
         .orElse(decision);
   }
 
@@ -188,11 +185,11 @@ public final class InPlaceRestore {
     if (!holds(context.data(), own)) {
       return builder.step(NodeStatus.RESTORING, "the data has changed", new Step.Withdraw(own));
     }
-    List<String> missing = new ArrayList<>();
+    List<Awaited> missing = new ArrayList<>();
     for (String member : own.members()) {
       if (!MemberUrls.isSame(member, context.self().peerUrl())
           && !hasAccepted(context, member, own)) {
-        missing.add("the node at " + member + " to stop its etcd");
+        missing.add(WaitingState.OTHER_NODE.of("the node at " + member + " to stop its etcd"));
       }
     }
     if (missing.isEmpty()) {
@@ -234,11 +231,7 @@ public final class InPlaceRestore {
         : builder.wait(
             NodeStatus.RESTORING,
             reason(own),
-            List.of(
-                "the node at "
-                    + own.initiator()
-                    + ", which has the order, to decide (if it is lost for good: e2d resume on the"
-                    + " others)"));
+            List.of(WaitingState.RESTORE_UNDECIDED.of(own.initiator())));
   }
 
   /**
@@ -257,12 +250,12 @@ public final class InPlaceRestore {
         context.cluster().filter(c -> c.clusterId() == own.clusterId()).isPresent()
             && context.clusterPeers().stream()
                 .anyMatch(p -> p.rewind().isEmpty() && holds(p.data(), own));
-    List<String> missing =
+    List<Awaited> missing =
         own.members().stream()
             .filter(m -> !MemberUrls.isSame(m, context.self().peerUrl()))
             .filter(m -> context.clusterPeers().stream().noneMatch(p -> movedDataAside(p, m, own)))
             .filter(m -> context.gone().stream().noneMatch(p -> MemberUrls.isSame(p.peerUrl(), m)))
-            .map(m -> "the node at " + m + " to move its data aside")
+            .map(m -> WaitingState.OTHER_NODE.of("the node at " + m + " to move its data aside"))
             .toList();
     return !data.isAbsent() || resumed || missing.isEmpty()
         ? Optional.empty()

@@ -13,6 +13,8 @@ import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * The backups that can be restored: those that this node can read, and those that its peers
@@ -29,7 +31,7 @@ public final class KnownBackups {
    * @param line what this node waits for, in words
    */
   record SilentNode(
-      String node, Ballot.Founder founder, boolean holds, boolean reading, String line) {}
+      String node, Ballot.Founder founder, boolean holds, boolean reading, Awaited line) {}
 
   private KnownBackups() {}
 
@@ -147,7 +149,9 @@ public final class KnownBackups {
     List<SilentNode> untold = new ArrayList<>();
     boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
     if (context.seen().backup().value().isEmpty() && !told) {
-      String line = "the backup store of this node: " + context.seen().backup().problem();
+      Awaited line =
+          WaitingState.STORE.of(
+              "the backup store of this node: " + context.seen().backup().problem());
       untold.add(
           new SilentNode(
               context.self().instance(),
@@ -157,7 +161,7 @@ public final class KnownBackups {
               line));
     }
     withUnreadStore(context)
-        .map(p -> untold(p, false, p.name() + announcement(p)))
+        .map(p -> untold(p, false, WaitingState.OTHER_NODE.of(p.name() + announcement(p))))
         .forEach(untold::add);
     Optional<Offer> best = best(context);
     context.silent().stream()
@@ -168,21 +172,22 @@ public final class KnownBackups {
                     .filter(b -> !isRejected(context, b))
                     .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
                     .isPresent())
-        .map(
-            p ->
-                untold(
-                    p,
-                    true,
-                    p.name()
-                        + " at "
-                        + p.gossip()
-                        + ", unreachable now, which can read backup "
-                        + told(p).orElseThrow().id()))
+        .map(p -> untold(p, true, unreachable(p)))
         .forEach(untold::add);
     return untold;
   }
 
-  private static SilentNode untold(NodeInfo node, boolean holds, String line) {
+  private static Awaited unreachable(NodeInfo node) {
+    String backup = told(node).orElseThrow().id();
+    return WaitingState.SILENT_NODE.of(
+        node.name()
+            + " at "
+            + node.gossip()
+            + ", unreachable now, which can read backup "
+            + backup);
+  }
+
+  private static SilentNode untold(NodeInfo node, boolean holds, Awaited line) {
     return new SilentNode(
         node.instance(),
         new Ballot.Founder(node.name(), node.peerUrl()),

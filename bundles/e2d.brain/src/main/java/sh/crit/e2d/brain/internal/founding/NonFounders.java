@@ -12,6 +12,9 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Nodes without data that take no part in a founding: those that a cluster removed, which only
@@ -46,29 +49,33 @@ public final class NonFounders {
   }
 
   /** What a founding by the eligible peers still needs; empty when it can begin. */
-  public static List<String> missing(RuleContext context, Predicate<NodeInfo> canFound) {
+  public static List<Awaited> missing(RuleContext context, Predicate<NodeInfo> canFound) {
     List<NodeInfo> able = context.clusterPeers().stream().filter(canFound).toList();
     List<NodeInfo> aside = able.stream().filter(p -> !takesPart(context, p)).toList();
     int ready = able.size() - aside.size() + 1;
-    List<String> missing = new ArrayList<>();
+    List<Awaited> missing = new ArrayList<>();
     if (ready < context.size()) {
-      missing.add((context.size() - ready) + " more nodes: check discovery and listen.gossip");
+      missing.add(WaitingState.MORE_NODES.of(HumanText.count(context.size() - ready, "more node")));
     } else if (FounderChoice.lacksProposer(context, able, aside)) {
       missing.add(
-          "the node with the lowest peer URL to take part, or to be stopped and removed from discovery");
+          WaitingState.OTHER_NODE.of(
+              "the node with the lowest peer URL to take part, or to be stopped and"
+                  + " removed from discovery"));
     } else if (skipped(context, able, aside) < context.size()) {
       return able.stream()
           .filter(p -> Tenures.of(p) == MachineInfo.Tenure.UNKNOWN)
-          .map(p -> p.name() + " to learn its zone from discovery")
+          .map(p -> WaitingState.OTHER_NODE.of(p.name() + " to learn its zone from discovery"))
           .toList();
     } else {
       missing.add(
-          "fewer than "
-              + context.size()
-              + " nodes with lower peer URLs that take no part, because they could found another"
-              + " cluster: stop those that are not needed, and remove them from discovery");
+          WaitingState.OTHER_NODE.of(
+              "fewer than "
+                  + HumanText.count(context.size(), "node")
+                  + " with lower peer URLs that take no part, because they could found"
+                  + " another cluster: stop those that are not needed, and remove them from"
+                  + " discovery"));
     }
-    aside.forEach(p -> missing.add(p.name() + describe(context, p)));
+    aside.forEach(p -> missing.add(WaitingState.OTHER_NODE.of(p.name() + describe(context, p))));
     return missing;
   }
 

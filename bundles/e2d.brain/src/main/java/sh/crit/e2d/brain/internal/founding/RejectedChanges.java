@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Changes after a backup that cannot be applied. Every other state lacks writes that were stored,
@@ -80,18 +82,20 @@ public final class RejectedChanges {
   }
 
   /** What the nodes wait for, in words; empty if they do not. */
-  public static Optional<String> awaited(RuleContext context) {
+  public static Optional<Awaited> awaited(RuleContext context) {
     return undecided(context).map(state -> awaited(context, state));
   }
 
-  private static String awaited(RuleContext context, String state) {
+  private static Awaited awaited(RuleContext context, String state) {
     if (context.seen().backup().value().isEmpty()) {
-      return "the operator: " + context.seen().backup().problem();
+      return WaitingState.BACKUP_CHOICE.of(context.seen().backup().problem());
     }
     List<String> nodes = withoutOffer(context);
     return nodes.isEmpty()
-        ? "the node that has " + state + " to find out how much of it works"
-        : "the operator: e2d status on %s tells how much of %s works, and how to restore that"
-            .formatted(String.join(" or ", nodes), state);
+        ? WaitingState.OTHER_NODE.of(
+            "the node that has " + state + " to find out how much of it works")
+        : WaitingState.BACKUP_CHOICE.of(
+            "e2d status on %s tells how much of %s works, and how to restore that"
+                .formatted(String.join(" or ", nodes), state));
   }
 }

@@ -21,6 +21,8 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.Reachability;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * The actions on members that are alive but sick (situations 23 to 26). An action that cannot be
@@ -74,15 +76,14 @@ public final class Healing {
         context.cluster().flatMap(c -> UselessMember.treat(context, c)).ifPresent(treatments::add);
       }
     }
-    List<String> waitingFor = new ArrayList<>();
+    List<Awaited> waitingFor = new ArrayList<>();
     for (Treatment treatment : treatments) {
       if (!context.spec().heals()) {
-        waitingFor.add(
-            "the operator: cluster.healing is manual, so this node does not "
-                + treatment.step().describe());
+        waitingFor.add(WaitingState.MANUAL_HEALING.of(treatment.step().describe()));
       } else if (!treatment.obstacle().isEmpty()) {
         waitingFor.add(
-            treatment.obstacle() + "; then this node will " + treatment.step().describe());
+            WaitingState.SICKNESS.of(
+                treatment.obstacle() + "; then this node will " + treatment.step().describe()));
       } else {
         boolean own = treatment.ailment().member().equals(context.self().name());
         return new DecisionBuilder(context, treatment.situation())
@@ -94,7 +95,7 @@ public final class Healing {
     }
     return waitingFor.isEmpty() || usual.step().isPresent()
         ? usual
-        : usual.alsoWaitingFor(waitingFor);
+        : DecisionBuilder.alsoWaiting(usual, waitingFor);
   }
 
   /**
@@ -115,9 +116,10 @@ public final class Healing {
             decision.status(),
             decision.reason(),
             List.of(
-                needed
-                    + " to serve again, because the quorum needs it; then this node will "
-                    + change.get().describe()));
+                WaitingState.SICKNESS.of(
+                    needed
+                        + " to serve again, because the quorum needs it; then this node will "
+                        + change.get().describe())));
   }
 
   /** What must happen before a voter can be taken out of the cluster; empty if nothing. */

@@ -17,7 +17,9 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.DuplicateMembers;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Nodes whose addresses have changed since their cluster listed them (situation 22).
@@ -77,9 +79,10 @@ public final class AddressChange {
                         NodeStatus.STARTING,
                         "the cluster lists this member at " + String.join(",", m.peerUrls()),
                         List.of(
-                            HumanText.duration(listening(context))
-                                + " after the start, in which another node with the same data"
-                                + " would be heard")));
+                            WaitingState.MOMENT.of(
+                                HumanText.duration(listening(context))
+                                    + " after the start, in which another node with the same"
+                                    + " data would be heard"))));
   }
 
   /**
@@ -159,7 +162,9 @@ public final class AddressChange {
                 context.readingIsAfterLastStep()
                     ? builder.step(NodeStatus.JOINING, why, new Step.RemoveStale(cluster, m))
                     : builder.wait(
-                        NodeStatus.JOINING, why, List.of("a new reading of the cluster")));
+                        NodeStatus.JOINING,
+                        why,
+                        List.of(WaitingState.MOMENT.of("a new reading of the cluster"))));
   }
 
   /**
@@ -206,7 +211,7 @@ public final class AddressChange {
    * The etcds that this one would not find, nor they it, and whose data is not known. Empty while
    * any member is where this node's data lists it.
    */
-  public static List<String> unknownEtcds(RuleContext context) {
+  public static List<Awaited> unknownEtcds(RuleContext context) {
     List<Member> members = context.data().members();
     boolean found =
         members.stream()
@@ -219,7 +224,10 @@ public final class AddressChange {
         ? List.of()
         : context.clusterPeers().stream()
             .filter(p -> p.etcdRunning() && p.data().state() == DataDescriptor.State.UNKNOWN)
-            .map(p -> "etcd on " + p.name() + " to stop, so that its data can be read")
+            .map(
+                p ->
+                    WaitingState.OTHER_NODE.of(
+                        "etcd on " + p.name() + " to stop, so that its data can be read"))
             .toList();
   }
 
@@ -292,7 +300,7 @@ public final class AddressChange {
     return new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
         .wait(
             "the cluster still lists member " + name + " at this node's new address",
-            "the new address of " + name + " in the cluster");
+            WaitingState.OTHER_NODE.of("the new address of " + name + " in the cluster"));
   }
 
   /**

@@ -8,12 +8,15 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Two continuations of one cluster (situation 15). A recovery keeps the cluster's ID, so when the
@@ -78,8 +81,7 @@ public final class DivergedClusters {
             new DecisionBuilder(context, Situation.REMOVED)
                 .wait(
                     "the cluster was recovered without this member",
-                    "the recovered cluster; or, if it is lost for good, the operator: e2d recover"
-                        + " on the node with the freshest data"));
+                    WaitingState.RECOVERY.of("the recovered cluster; or, if it is lost for good")));
   }
 
   /**
@@ -96,7 +98,9 @@ public final class DivergedClusters {
                         .wait(
                             "the cluster was recovered without this member, and includes all"
                                 + " of its data",
-                            "a quorum that confirms it; until then the data stays where it is"));
+                            WaitingState.QUORUM.of(
+                                "a quorum that confirms it; until then the data"
+                                    + " stays where it is")));
   }
 
   private static Optional<Decision> contradiction(RuleContext context, NodeInfo peer) {
@@ -134,12 +138,12 @@ public final class DivergedClusters {
   public static Optional<Decision> beforeSoleVoter(RuleContext context) {
     boolean early =
         context.nowNanos() - context.memory().startedNanos() <= context.spec().presence().toNanos();
-    List<String> unheard = context.size() > 1 ? NoClusterRules.unheard(context) : List.of();
+    List<Awaited> unheard = context.size() > 1 ? NoClusterRules.unheard(context) : List.of();
     return unheard.isEmpty() || !early
         ? Optional.empty()
         : Optional.of(
             new DecisionBuilder(context, Situation.SINGLE_RESTARTS)
-                .wait("this node is the only member in its data", String.join(", ", unheard)));
+                .wait(NodeStatus.WAITING, "this node is the only member in its data", unheard));
   }
 
   /** Nodes that run the same cluster without this member, as this one runs it without theirs. */

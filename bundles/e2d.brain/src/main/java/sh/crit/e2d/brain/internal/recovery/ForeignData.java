@@ -12,6 +12,8 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Data of a member that belongs to another node: a copy, or two directories that were mixed up. If
@@ -71,7 +73,10 @@ public final class ForeignData {
                                 + String.join(",", member.peerUrls())
                                 + ", and "
                                 + why.why(),
-                            missing + " more nodes, which tell where the members are now")
+                            WaitingState.MORE_NODES.of(
+                                HumanText.count(
+                                        missing, "more node, which tells", "more nodes, which tell")
+                                    + " where the members are now"))
                     : refuse(context, member, why));
   }
 

@@ -6,6 +6,8 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.founding.DoubtedStates;
 import sh.crit.e2d.brain.internal.founding.KnownBackups;
 import sh.crit.e2d.brain.internal.founding.RejectedChanges;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * A backup that is fresher than the remaining data of a cluster. Only positions in the log can show
@@ -39,9 +41,9 @@ final class FresherBackup {
   /**
    * The store or node that may still have such a backup and has not answered; empty when all have.
    */
-  static Optional<String> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
+  static Optional<Awaited> unknown(RuleContext context, QuorumLossDetector.Survivor freshest) {
     boolean proven = context.memory().restoreProgress().proven().isPresent();
-    Optional<String> choice =
+    Optional<Awaited> choice =
         RejectedChanges.awaited(context)
             .or(() -> ahead(context, freshest).flatMap(o -> DoubtedStates.awaited(context, o)));
     if (choice.isPresent()) {
@@ -49,11 +51,15 @@ final class FresherBackup {
     }
     if (context.seen().backup().value().isEmpty() && !proven) {
       return Optional.of(
-          "the backup store, which may have a fresher backup: "
-              + context.seen().backup().problem());
+          WaitingState.STORE.of(
+              "the backup store, which may have a fresher backup: "
+                  + context.seen().backup().problem()));
     }
     return KnownBackups.withUnreadStore(context)
-        .map(p -> p.name() + KnownBackups.announcement(p) + ", as one may be fresher")
+        .map(
+            p ->
+                WaitingState.OTHER_NODE.of(
+                    p.name() + KnownBackups.announcement(p) + ", as one may be fresher"))
         .findFirst();
   }
 

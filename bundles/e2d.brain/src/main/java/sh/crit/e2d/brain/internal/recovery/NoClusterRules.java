@@ -25,6 +25,8 @@ import sh.crit.e2d.brain.internal.founding.Founding;
 import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
 import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
 import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Rules for a node without data while no cluster has a quorum. It founds one only if no other node
@@ -64,13 +66,9 @@ public final class NoClusterRules {
    */
   private static Decision waitForRemovingCluster(RuleContext context) {
     String cluster = HexId.format(context.state().removedBy());
-    List<String> waits = new ArrayList<>(survivors(context));
+    List<Awaited> waits = new ArrayList<>(survivors(context));
     waits.addAll(unknowns(context));
-    waits.add(
-        "cluster "
-            + cluster
-            + ", to join it; or, if it is lost for good, the operator: e2d bootstrap --new, after"
-            + " which this node takes part again in founding or restoring a cluster");
+    waits.add(WaitingState.REMOVED.of(cluster));
     return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
         .wait(
             NodeStatus.WAITING,
@@ -79,9 +77,9 @@ public final class NoClusterRules {
   }
 
   private static Decision unlessDataExists(RuleContext context) {
-    List<String> hindrances = survivors(context);
+    List<Awaited> hindrances = survivors(context);
     if (!hindrances.isEmpty()) {
-      context.lockout().ifPresent(why -> hindrances.add(0, "a user of etcd: " + why));
+      context.lockout().ifPresent(why -> hindrances.add(0, WaitingState.LOCKED_OUT.of(why)));
       hindrances.addAll(context.goneMachines().doubts());
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
@@ -89,7 +87,7 @@ public final class NoClusterRules {
               "a cluster exists, and no quorum has answered this node",
               hindrances);
     }
-    List<String> unknowns = unknowns(context);
+    List<Awaited> unknowns = unknowns(context);
     if (!unknowns.isEmpty()) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(NodeStatus.WAITING, "some nodes that may hold data are unknown", unknowns);
@@ -102,8 +100,7 @@ public final class NoClusterRules {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
               "this node has lost the data of a cluster that may still run on other nodes",
-              "the cluster, to join it, or the data: restore the member directory; or, to found"
-                  + " a new, empty cluster, e2d bootstrap --new");
+              WaitingState.LOST_DATA.of());
     }
     return Tenures.awaitListing(context)
         .or(() -> awaitFullList(context))
@@ -126,20 +123,21 @@ public final class NoClusterRules {
                     .wait("the cluster may still run on another machine", what));
   }
 
-  private static Optional<String> gapInList(RuleContext context) {
+  private static Optional<Awaited> gapInList(RuleContext context) {
     PlatformReport platform = context.platform();
     if (platform.machines().value().isEmpty()) {
       // It may fail for good while discovery works, for lack of a right.
-      return Optional.of("the platform's list of machines: " + platform.machines().problem())
+      return Optional.of(
+              WaitingState.DISCOVERY.of(
+                  "the platform's list of machines: " + platform.machines().problem()))
           .filter(any -> context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos());
     }
     if (!platform.lists(context.self().gossip())) {
-      return Optional.of(
-          "discovery to name this machine: add it to the group, or give it the tags; see e2d discover");
+      return Optional.of(WaitingState.UNLISTED.of("this machine"));
     }
     return context.goneMachines().unheard().stream()
         .filter(m -> m.state() == CloudMachine.State.RUNNING)
-        .map(m -> "machine " + m.id() + " to run e2d or to be terminated")
+        .map(m -> WaitingState.UNHEARD_MACHINE.of(m.id()))
         .findFirst();
   }
 
@@ -170,26 +168,18 @@ public final class NoClusterRules {
   }
 
   /** The nodes that have data, or had some when they were last heard. */
-  private static List<String> survivors(RuleContext context) {
+  private static List<Awaited> survivors(RuleContext context) {
     boolean overdue = context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos();
-    List<String> found = new ArrayList<>();
+    List<Awaited> found = new ArrayList<>();
     for (NodeInfo peer : context.present()) {
       if (peer.data().isIntact()) {
-        found.add(
-            "a quorum of cluster "
-                + HexId.format(peer.data().clusterId())
-                + " to answer; "
-                + peer.name()
-                + " holds its data"
-                + (overdue && !VotersGone.isOfLearner(peer.data())
-                    ? "; if the other members are lost for good, run e2d recover --from "
-                        + peer.name()
-                        + " there"
-                    : ""));
+        found.add(quorumOf(peer, overdue));
       } else if (peer.etcdRunning()) {
-        found.add("etcd on " + peer.name() + " to report its cluster");
+        found.add(WaitingState.OTHER_NODE.of("etcd on " + peer.name() + " to report its cluster"));
       } else if (peer.status() == NodeStatus.JOINING) {
-        found.add("the cluster that " + peer.name() + " is joining");
+        found.add(
+            WaitingState.OTHER_NODE.of(
+                "the cluster that " + peer.name() + " is joining to answer"));
       }
     }
     String remedy = found.isEmpty() ? "; if it is gone for good, run e2d forget" : "";
@@ -197,25 +187,42 @@ public final class NoClusterRules {
       if ((peer.etcdRunning() || !peer.data().isAbsent())
           && !InPlaceRestore.wasRemovedBefore(context, peer)) {
         found.add(
-            peer.name()
-                + " at "
-                + peer.gossip()
-                + ", unreachable now, which had data when last heard"
-                + remedy);
+            WaitingState.SILENT_NODE
+                .of(
+                    peer.name()
+                        + " at "
+                        + peer.gossip()
+                        + ", unreachable now, which had data when last heard")
+                .or(remedy));
       }
     }
     return found;
   }
 
-  private static List<String> unknowns(RuleContext context) {
-    List<String> found = new ArrayList<>();
+  private static Awaited quorumOf(NodeInfo holder, boolean overdue) {
+    Awaited quorum =
+        WaitingState.QUORUM.of(
+            "a quorum of cluster %s to answer; %s holds its data"
+                .formatted(HexId.format(holder.data().clusterId()), holder.name()));
+    return overdue && !VotersGone.isOfLearner(holder.data())
+        ? quorum.or(
+            "; if the other members are lost for good, run e2d recover --from "
+                + holder.name()
+                + " there")
+        : quorum;
+  }
+
+  private static List<Awaited> unknowns(RuleContext context) {
+    List<Awaited> found = new ArrayList<>();
     for (NodeInfo peer : context.present()) {
       DataDescriptor.State state = peer.data().state();
       if (state == DataDescriptor.State.CORRUPT || state == DataDescriptor.State.UNKNOWN) {
         found.add(
-            peer.name()
-                + ", whose data directory is "
-                + state.name().toLowerCase(java.util.Locale.ROOT));
+            WaitingState.OTHER_NODE.of(
+                peer.name()
+                    + ", whose data directory is "
+                    + state.name().toLowerCase(java.util.Locale.ROOT)
+                    + ", until that is read or moved away"));
       }
     }
     found.addAll(unheard(context));
@@ -225,27 +232,26 @@ public final class NoClusterRules {
           .forEach(
               m ->
                   found.add(
-                      "machine "
-                          + m.id()
-                          + ", which may be storing its last writes, to be terminated"));
+                      WaitingState.MOMENT.of(
+                          "machine "
+                              + m.id()
+                              + ", which may be storing its last writes, to be terminated")));
     }
     return found;
   }
 
   /** Nodes that discovery names but that were never heard. */
-  static List<String> unheard(RuleContext context) {
-    List<String> found = new ArrayList<>();
+  static List<Awaited> unheard(RuleContext context) {
+    List<Awaited> found = new ArrayList<>();
     if (context.seen().peers().discovered().value().isEmpty()) {
-      found.add("an answer of discovery: " + context.seen().peers().discovered().problem());
+      found.add(
+          WaitingState.DISCOVERY.of(
+              "an answer of discovery: " + context.seen().peers().discovered().problem()));
     }
     for (HostPort address : context.seen().peers().discovered().value().orElse(List.of())) {
       if (!address.equals(context.self().gossip())
           && context.present().stream().noneMatch(p -> p.gossip().equals(address))) {
-        found.add(
-            "node at "
-                + address
-                + ", which discovery names but was never heard"
-                + underNames(context));
+        found.add(WaitingState.UNHEARD_NODE.of(address, underNames(context)));
       }
     }
     return found;

@@ -15,6 +15,9 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.GoneMachines;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Detects that a cluster has lost the majority of its data for good (situation 11).
@@ -34,10 +37,15 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * @param clusterId the cluster; meaningful when it is certain
  * @param survivors the voters that hold its data, freshest first; this node among them if it does
  * @param separated whether a majority holds its data, at addresses that the members do not know
- * @param doubts why it is not certain; empty when it is
+ * @param awaited what must be known before it can be certain
+ * @param doubts what else speaks against it
  */
 public record QuorumLossDetector(
-    long clusterId, List<Survivor> survivors, boolean separated, List<String> doubts) {
+    long clusterId,
+    List<Survivor> survivors,
+    boolean separated,
+    List<Awaited> awaited,
+    List<String> doubts) {
   /**
    * A node with intact data.
    *
@@ -81,23 +89,22 @@ public record QuorumLossDetector(
 
   /** The result of all checks. */
   public static QuorumLossDetector of(RuleContext context) {
-    List<String> doubts = new ArrayList<>(doubts(context));
+
+    List<String> doubts = new ArrayList<>();
+    context.cluster().ifPresent(any -> doubts.add("the cluster has a quorum"));
     List<Survivor> survivors = survivors(context);
     List<Long> clusters = survivors.stream().map(s -> s.data().clusterId()).distinct().toList();
     if (clusters.size() != 1) {
       doubts.add(clusters.isEmpty() ? "no node holds data" : "there is data of two clusters");
-      return new QuorumLossDetector(0, survivors, false, doubts);
+      return new QuorumLossDetector(0, survivors, false, List.of(), doubts);
     }
     List<Member> members = members(survivors);
     if (members.isEmpty()) {
       doubts.add("no surviving data lists the members");
     }
-    duplicates(survivors).forEach(doubts::add);
+
     List<Member> voters = members.stream().filter(m -> !m.learner()).toList();
-    List<Member> missing =
-        voters.stream()
-            .filter(m -> survivors.stream().noneMatch(s -> s.data().memberId() == m.id()))
-            .toList();
+    List<Member> missing = without(voters, survivors);
     List<Survivor> candidates =
         survivors.stream()
             .filter(s -> voters.stream().anyMatch(m -> m.id() == s.data().memberId()))
@@ -118,11 +125,12 @@ public record QuorumLossDetector(
     if (candidates.isEmpty()) {
       doubts.add("no voter's data is left");
     }
-    return new QuorumLossDetector(clusters.get(0), candidates, separated, List.copyOf(doubts));
+    return new QuorumLossDetector(
+        clusters.get(0), candidates, separated, awaited(context, survivors), doubts);
   }
 
   boolean isCertain() {
-    return doubts.isEmpty();
+    return awaited.isEmpty() && doubts.isEmpty();
   }
 
   /** The reason for a recovery, in one line. */
@@ -148,29 +156,33 @@ public record QuorumLossDetector(
             || context.clusterPeers().stream().anyMatch(p -> p.recovery().isPresent());
   }
 
-  private static List<String> doubts(RuleContext context) {
-    List<String> doubts = new ArrayList<>();
-    if (context.cluster().isPresent()) {
-      doubts.add("the cluster has a quorum");
+  private static List<Awaited> awaited(RuleContext context, List<Survivor> survivors) {
+    List<Awaited> awaited = new ArrayList<>();
+    int missing = context.size() - context.clusterPeers().size() - 1;
+    if (missing > 0) {
+      awaited.add(WaitingState.MORE_NODES.of(HumanText.count(missing, "more node")));
     }
-    if (context.clusterPeers().size() + 1 < context.size()) {
-      doubts.add((context.size() - context.clusterPeers().size() - 1) + " more nodes");
-    }
-    doubts.addAll(ConfigurationConflicts.all(context));
-    doubts.addAll(NoClusterRules.unheard(context));
-    doubts.addAll(unread(context));
-    return doubts;
+    ConfigurationConflicts.all(context).stream()
+        .map(WaitingState.CONFIGURATION::of)
+        .forEach(awaited::add);
+    awaited.addAll(NoClusterRules.unheard(context));
+    awaited.addAll(unread(context));
+    duplicates(survivors).map(WaitingState.OTHER_NODE::of).forEach(awaited::add);
+    return awaited;
   }
 
   /** The data directories that are being read, as after each end of etcd. */
-  static List<String> unread(RuleContext context) {
-    List<String> unread = new ArrayList<>();
+  static List<Awaited> unread(RuleContext context) {
+    List<Awaited> unread = new ArrayList<>();
     if (context.data().state() == DataDescriptor.State.UNKNOWN) {
-      unread.add("a readable data directory: " + context.data().detail());
+      unread.add(WaitingState.RETRY.of("a readable data directory: " + context.data().detail()));
     }
     context.clusterPeers().stream()
         .filter(p -> p.data().state() == DataDescriptor.State.UNKNOWN)
-        .map(p -> p.name() + ", whose data directory is not known")
+        .map(
+            p ->
+                WaitingState.OTHER_NODE.of(
+                    p.name() + ", whose data directory is not known, to read it"))
         .forEach(unread::add);
     return unread;
   }
@@ -190,6 +202,12 @@ public record QuorumLossDetector(
   /** A node that promised a founding and has not started may still start it. */
   private static boolean mayFound(FoundingRecord founding) {
     return founding.current().isPresent() && !founding.committed();
+  }
+
+  private static List<Member> without(List<Member> voters, List<Survivor> survivors) {
+    return voters.stream()
+        .filter(m -> survivors.stream().noneMatch(s -> s.data().memberId() == m.id()))
+        .toList();
   }
 
   /**
@@ -232,7 +250,8 @@ public record QuorumLossDetector(
                     + " at "
                     + s.peerUrl()
                     + ", but another node also has the data of member "
-                    + HexId.format(s.data().memberId()));
+                    + HexId.format(s.data().memberId())
+                    + ": one of the copies to be moved away");
   }
 
   /** Uses the list in the freshest copy that names members at all. */

@@ -20,6 +20,8 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * Recovers a cluster whose majority is lost from the freshest remaining data (situation 11).
@@ -218,7 +220,7 @@ public final class Recovery {
    * data with its own, still read theirs. Otherwise members would stop and start in turns.
    */
   public static Optional<Decision> awaitReading(RuleContext context) {
-    List<String> unread = QuorumLossDetector.unread(context);
+    List<Awaited> unread = QuorumLossDetector.unread(context);
     return context.memory().quorumLoss().sinceNanos().stream()
         .filter(since -> !unread.isEmpty() && !isOverdue(context, since))
         .mapToObj(
@@ -244,8 +246,7 @@ public final class Recovery {
         new DecisionBuilder(context, Situation.MAJORITY_LOST)
             .wait(
                 "node " + candidate + " may have recovered the cluster without this member",
-                "that node; or, if it is lost for good, the operator: e2d recover on the node with"
-                    + " the freshest data"));
+                WaitingState.RECOVERY.of("that node; or, if it is lost for good")));
   }
 
   /**
@@ -279,10 +280,7 @@ public final class Recovery {
           builder.wait(
               NodeStatus.WAITING,
               loss.describe() + "; recovery is left to the operator",
-              List.of(
-                  "e2d recover --from "
-                      + loss.freshest().name()
-                      + ", run on that node, which has the freshest data")));
+              List.of(WaitingState.MANUAL_RECOVERY.of(loss.freshest().name()))));
     }
     if (!isDue(context, loss, quorumLoss.sinceNanos().getAsLong())) {
       return Optional.of(
@@ -290,9 +288,10 @@ public final class Recovery {
               NodeStatus.WAITING,
               loss.describe(),
               List.of(
-                  (loss.separated() ? "some seconds" : "healthCheckTimeout")
-                      + " to pass; then the cluster recovers from the data of "
-                      + loss.freshest().name())));
+                  WaitingState.MOMENT.of(
+                      (loss.separated() ? "some seconds" : "healthCheckTimeout")
+                          + " to pass; then the cluster recovers from the data of "
+                          + loss.freshest().name()))));
     }
     if (context.etcd().running()) {
       return Optional.of(
@@ -307,10 +306,13 @@ public final class Recovery {
   private static Decision agree(
       RuleContext context, QuorumLossDetector loss, DecisionBuilder builder) {
     String reason = loss.describe() + "; the freshest data is on " + loss.freshest().name();
-    List<String> running =
+    List<Awaited> running =
         loss.survivors().stream()
             .filter(QuorumLossDetector.Survivor::running)
-            .map(s -> "etcd on " + s.name() + " to stop, so that its log can be read")
+            .map(
+                s ->
+                    WaitingState.OTHER_NODE.of(
+                        "etcd on " + s.name() + " to stop, so that its log can be read"))
             .toList();
     if (!running.isEmpty()) {
       return builder.wait(NodeStatus.WAITING, reason, running);
@@ -341,16 +343,16 @@ public final class Recovery {
     if (!candidate && !movesDataAside) {
       return builder.wait(NodeStatus.WAITING, reason, List.of(awaited(context, loss, own)));
     }
-    List<String> silent =
+    List<Awaited> silent =
         context.clusterPeers().stream()
             .filter(p -> !p.recovery().equals(own))
             .map(NodeInfo::name)
-            .map(n -> "the promise of " + n)
+            .map(n -> WaitingState.OTHER_NODE.of("the promise of " + n))
             .toList();
     if (!silent.isEmpty()) {
       return builder.wait(NodeStatus.WAITING, reason, silent);
     }
-    List<String> missing =
+    List<Awaited> missing =
         movesDataAside ? NonFounders.missing(context, Recovery::willBeEmpty) : List.of();
     if (!missing.isEmpty()) {
       return builder.wait(
@@ -374,18 +376,19 @@ public final class Recovery {
     return !peer.etcdRunning() && (peer.data().isAbsent() || peer.data().isIntact());
   }
 
-  private static String awaited(
+  private static Awaited awaited(
       RuleContext context, QuorumLossDetector loss, Optional<RecoveryBallot> own) {
     String freshest = loss.freshest().name();
-    Optional<String> unknown =
+    Optional<Awaited> unknown =
         own.isEmpty() && !loss.separated()
             ? FresherBackup.unknown(context, loss.freshest())
             : Optional.empty();
     if (unknown.isPresent()) {
-      return unknown.get() + "; without it the cluster recovers from the data of " + freshest;
+      return unknown.get().with("; without it the cluster recovers from the data of " + freshest);
     }
-    return own.filter(RecoveryBallot::restores).isPresent()
-        ? freshest + " to move its data aside for backup " + own.get().backup()
-        : freshest + " to recover the cluster from its data";
+    return WaitingState.OTHER_NODE.of(
+        own.filter(RecoveryBallot::restores).isPresent()
+            ? freshest + " to move its data aside for backup " + own.get().backup()
+            : freshest + " to recover the cluster from its data");
   }
 }

@@ -23,7 +23,9 @@ import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.StoreOwners;
+import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * While a cluster was switched off, its backup may have been restored at other addresses. Its own
@@ -41,12 +43,6 @@ public final class Successors {
 
   /** Long enough to start the bundles for backups on a busy machine, and to ask the store. */
   private static final Duration FOR_STORE = Duration.ofSeconds(30);
-
-  private static final String RESTORED =
-      ", because the backup store says that the cluster was restored; stop e2d here, and start those nodes. Only if they are gone for good and you want the older data here, run e2d takeover, or let discovery no longer name them";
-
-  private static final String REMEDY =
-      "; if they are gone for good, let discovery no longer name them";
 
   /** A restore raises the revision by at least this. */
   private static final long RESTORED_REVISION = 1_000_000_000L;
@@ -97,7 +93,7 @@ public final class Successors {
     if (!wasOff(context)) {
       return Optional.empty();
     }
-    List<String> waits = restoring(context);
+    List<Awaited> waits = restoring(context);
     if (waits.isEmpty()) {
       waits = silence(context);
     }
@@ -109,11 +105,18 @@ public final class Successors {
   }
 
   /** Founders that have agreed go on whatever they hear, and have data only at the end. */
-  private static List<String> restoring(RuleContext context) {
+  private static List<Awaited> restoring(RuleContext context) {
     return sameToken(context)
         .filter(p -> p.status() == NodeStatus.RESTORING && !p.data().isIntact())
         .filter(p -> isFounderWithout(p, context.self().peerUrl()))
-        .map(p -> "node " + p.name() + " at " + p.gossip() + ", which restores a backup")
+        .map(
+            p ->
+                WaitingState.OTHER_NODE.of(
+                    "node "
+                        + p.name()
+                        + " at "
+                        + p.gossip()
+                        + ", which restores a backup, to finish"))
         .toList();
   }
 
@@ -121,17 +124,20 @@ public final class Successors {
     return node.founding().current().filter(ballot -> !ballot.includes(peerUrl)).isPresent();
   }
 
-  private static List<String> silence(RuleContext context) {
+  private static List<Awaited> silence(RuleContext context) {
     Fact<List<HostPort>> discovery = context.seen().peers().discovered();
     Fact<StoreStanding> store = context.store();
     RestoreTrace trace = store.value().map(StoreStanding::trace).orElse(RestoreTrace.NONE);
     List<HostPort> unheard =
         discovery.value().orElse(List.of()).stream().filter(a -> !isKnown(context, a)).toList();
-    List<String> waits = new ArrayList<>();
+    List<Awaited> waits = new ArrayList<>();
     if (discovery.value().isEmpty()) {
       limit(context, trace == RestoreTrace.NONE ? FOR_DISCOVERY : context.spec().healthTimeout())
           .ifPresent(
-              limit -> waits.add("an answer of discovery" + limit + ": " + discovery.problem()));
+              limit ->
+                  waits.add(
+                      WaitingState.MOMENT.of(
+                          "an answer of discovery" + limit + ": " + discovery.problem())));
     } else if (!canRunCluster(context, unheard)) {
       return List.of();
     } else if (trace == RestoreTrace.NONE) {
@@ -140,7 +146,8 @@ public final class Successors {
       (trace == RestoreTrace.BEGUN
               ? limit(context, context.spec().healthTimeout())
               : Optional.of(""))
-          .ifPresent(limit -> waits.add(nodes(unheard) + limit + RESTORED));
+          .ifPresent(
+              limit -> waits.add(WaitingState.RESTORED_SUCCESSOR.of(nodes(unheard) + limit)));
     }
     // A store that fails may be starting, because it has lost its power too.
     limit(context, FOR_STORE)
@@ -148,30 +155,26 @@ public final class Successors {
         .ifPresent(
             limit ->
                 waits.add(
-                    "the backup store to say whether the cluster was restored"
-                        + limit
-                        + ": "
-                        + store.problem()));
+                    WaitingState.MOMENT.of(
+                        "the backup store to say whether the cluster was restored"
+                            + limit
+                            + ": "
+                            + store.problem())));
     return waits;
   }
 
-  private static Optional<String> ofAddresses(RuleContext context, List<HostPort> unheard) {
+  private static Optional<Awaited> ofAddresses(RuleContext context, List<HostPort> unheard) {
     List<HostPort> running =
         unheard.stream().filter(a -> occupant(context, a) == Occupant.ETCD).toList();
     if (canRunCluster(context, running)) {
       return limit(context, context.spec().healthTimeout())
-          .map(
-              limit ->
-                  nodes(running)
-                      + ", where etcd's peer port answers"
-                      + limit
-                      + "; start e2d there, or let discovery no longer name them");
+          .map(limit -> WaitingState.UNMANAGED_SUCCESSOR.of(nodes(running), limit));
     }
     List<HostPort> possible =
         unheard.stream().filter(a -> occupant(context, a) != Occupant.NOTHING).toList();
     return limit(context, FOR_SILENT_NODES)
         .filter(any -> canRunCluster(context, possible))
-        .map(limit -> nodes(possible) + limit + REMEDY);
+        .map(limit -> WaitingState.SILENT_SUCCESSOR.of(nodes(possible) + limit));
   }
 
   /** A node that was heard with an etcd may still have it, also if it is silent now. */

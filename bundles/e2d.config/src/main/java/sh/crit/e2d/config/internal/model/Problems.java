@@ -3,6 +3,7 @@ package sh.crit.e2d.config.internal.model;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
@@ -78,7 +79,7 @@ public final class Problems {
         new ConfigurationProblem(
             ErrorCode.BAD_CONFIGURATION,
             new ValueOrigin(errors.get(0).origin().source(), 0, ""),
-            untold + " more mistakes; correct the first ones to see them"));
+            HumanText.count(untold, "more mistake") + "; correct the first ones to see them"));
     return all;
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.config.internal.values.Address;
 
 /**
@@ -128,9 +129,7 @@ final class AddressMonitor {
   }
 
   private String gone() {
-    return address.getHostAddress()
-        + " is no longer an address of this machine; e2d waits for it or for another one, and must"
-        + " be restarted to change between IPv4 and IPv6";
+    return WaitingState.OWN_ADDRESS.of(address.getHostAddress()).line();
   }
 
   private boolean isNew(InetAddress other, Set<InetAddress> before) {

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.SnapshotView;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
@@ -137,9 +138,8 @@ public final class StatusText {
     }
     parts.add(
         listed == 0
-            ? view.requiredClusterSize()
-                + (view.requiredClusterSize() == 1 ? " member required" : " members required")
-            : listed + " of " + view.requiredClusterSize() + " members");
+            ? HumanText.count(view.requiredClusterSize(), "member") + " required"
+            : listed + " of " + HumanText.count(view.requiredClusterSize(), "member"));
     parts.add(view.leader().isEmpty() ? "leader unknown" : "leader " + view.leader());
     return String.join(", ", parts);
   }

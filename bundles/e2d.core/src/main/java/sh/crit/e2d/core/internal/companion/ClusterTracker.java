@@ -13,6 +13,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.snapshot.RestoreTime;
 
@@ -184,12 +186,13 @@ final class ClusterTracker {
     boolean mayReturn = FormerCluster.leftOut(last, now).size() > last.voters() / 2;
     if (mayReturn || now.clusterId() != last.clusterId() || now.revision() < last.revision()) {
       LOG.warn(
-          "cluster {} with {} members and revision {} takes the place of cluster {} with {} members and revision {}",
+          "cluster {} with {} and revision {} takes the place of"
+              + " cluster {} with {} and revision {}",
           HexId.format(now.clusterId()),
-          now.members().size(),
+          HumanText.count(now.members().size(), "member"),
           now.revision(),
           HexId.format(last.clusterId()),
-          last.members().size(),
+          HumanText.count(last.members().size(), "member"),
           last.revision());
     }
     if (mayReturn) {
@@ -250,7 +253,12 @@ final class ClusterTracker {
             .findFirst()
             .orElse("");
     String what = survey.answers().isEmpty() ? "no member answers" : "the cluster has no quorum";
-    return view(NodeStatus.DEGRADED, what + why, source, survey, List.of());
+    return view(
+        NodeStatus.DEGRADED,
+        WaitingState.WATCHED_ETCD.of(what + why).line(),
+        source,
+        survey,
+        List.of());
   }
 
   private ClusterView view(

@@ -21,6 +21,7 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.common.text.WaitingState;
 
 /**
  * The control loop: observes, lets the brain decide, carries out at most one step, and tells the
@@ -86,7 +87,7 @@ public final class Engine implements AutoCloseable {
     }
     if (!result.ok()) {
       startProblem = EngineErrors.line(result.failure());
-      LOG.error("cannot start: {}", startProblem);
+      LOG.error("cannot start: {}", WaitingState.RETRY.of(startProblem));
       scheduler.after(START_RETRY, this::start);
       return;
     }

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.common.text.HumanText;
 
 /** Prints an observation for people: one line for each fact, with source and age. */
 final class FactLines {
@@ -108,10 +109,10 @@ final class FactLines {
   private static String cluster(ClusterReading c) {
     return HexId.format(c.clusterId())
         + " with quorum, "
-        + c.voters()
-        + " voters of "
-        + c.members().size()
-        + " members, read at "
+        + HumanText.count(c.voters(), "voter")
+        + " of "
+        + HumanText.count(c.members().size(), "member")
+        + ", read at "
         + c.endpoint();
   }
 

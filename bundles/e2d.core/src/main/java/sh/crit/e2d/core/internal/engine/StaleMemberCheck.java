@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
@@ -63,7 +64,14 @@ final class StaleMemberCheck {
     long alive = rest.stream().filter(m -> HeartbeatPoller.answers(client, m)).count();
     if (alive < ClusterSpec.quorum(rest.size())) {
       throw doubt(
-          listed, "only " + alive + " of the " + rest.size() + " voters that would remain answer");
+          listed,
+          "only "
+              + alive
+              + " of the "
+              + HumanText.count(
+                  rest.size(),
+                  "voter that would remain answers",
+                  "voters that would remain answer"));
     }
   }
 

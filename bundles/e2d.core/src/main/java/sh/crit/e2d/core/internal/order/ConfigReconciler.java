@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
@@ -54,7 +55,8 @@ public final class ConfigReconciler {
     }
     List<String> last = waiting;
     return last.isEmpty() && !difference.wanted().isEmpty()
-        ? List.of(pendingRestart(difference) + ": will be checked shortly")
+        ? List.of(
+            WaitingState.MOMENT.of(pendingRestart(difference) + ": will be checked shortly").line())
         : last;
   }
 
@@ -83,7 +85,10 @@ public final class ConfigReconciler {
     String pendingRestart = pendingRestart(difference);
     if (leadsOthers() && now - sinceNanos.get() < YIELD_NANOS) {
       waiting =
-          List.of(pendingRestart + ": the leader waits for the other members to restart first");
+          List.of(
+              WaitingState.MOMENT
+                  .of(pendingRestart + ": the leader waits for the other members to restart first")
+                  .line());
     } else if (refusedNanos.filter(at -> now - at < PAUSE_NANOS).isEmpty()) {
       act(pendingRestart);
     }
@@ -128,18 +133,18 @@ public final class ConfigReconciler {
   }
 
   private void act(String pendingRestart) {
-    waiting = List.of(pendingRestart + ": in progress");
+    List<String> before = waiting;
+    waiting = List.of(WaitingState.MOMENT.of(pendingRestart + ": in progress").line());
     restarting = true;
     try {
       LOG.info("{}: {}", pendingRestart, String.join("; ", orders.applyConfiguration().effects()));
       waiting = List.of();
     } catch (E2dException e) {
       refusedNanos = Optional.of(parts.scheduler().nanos());
-      String line = pendingRestart + ": " + e.getMessage();
-      if (!waiting.contains(line)) {
-        LOG.debug("{}", line);
+      waiting = List.of(WaitingState.RETRY.of(pendingRestart + ": " + e.getMessage()).line());
+      if (!waiting.equals(before)) {
+        LOG.info("{}", waiting.get(0));
       }
-      waiting = List.of(line);
     } finally {
       restarting = false;
     }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -80,10 +81,10 @@ final class MemberOrders {
           "without "
               + without
               + " the cluster has "
-              + votersAfter
-              + " voters, of which "
-              + rest.size()
-              + " answer, too few for a quorum; start the others first");
+              + HumanText.count(votersAfter, "voter")
+              + ", of which "
+              + HumanText.count(rest.size(), "answers", "answer")
+              + ", too few for a quorum; start the others first");
     }
   }
 
@@ -92,7 +93,9 @@ final class MemberOrders {
     List<String> effects = new ArrayList<>();
     effects.add("member " + CurrentCluster.label(member) + " is removed from the cluster for good");
     effects.add(
-        votersAfter + " voters are left; " + ClusterSpec.tolerance(rest.size(), votersAfter));
+        HumanText.count(votersAfter, "voter is", "voters are")
+            + " left; "
+            + ClusterSpec.tolerance(rest.size(), votersAfter));
     if (leads) {
       effects.add("leadership first moves to " + CurrentCluster.label(rest.get(0)));
     }

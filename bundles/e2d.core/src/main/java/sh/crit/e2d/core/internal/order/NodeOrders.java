@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
@@ -115,16 +116,16 @@ final class NodeOrders {
       throw NodeControl.refused(
           rest.size()
               + " of the other "
-              + votersAfter
-              + " voters answer, too few for a quorum without this one; start the others first");
+              + HumanText.count(votersAfter, "voter answers", "voters answer")
+              + ", too few for a quorum without this one; start the others first");
     }
     List<String> effects =
         List.of(
             "this node, member "
                 + CurrentCluster.label(own)
                 + ", leaves the cluster, which keeps "
-                + votersAfter
-                + " voters; "
+                + HumanText.count(votersAfter, "voter")
+                + "; "
                 + ClusterSpec.tolerance(rest.size(), votersAfter),
             "its data is moved aside and kept",
             "it does not join again until e2d resume");

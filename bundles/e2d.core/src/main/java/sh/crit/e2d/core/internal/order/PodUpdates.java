@@ -13,6 +13,8 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.PodSet;
 import sh.crit.e2d.api.model.PodSet.Pod;
 import sh.crit.e2d.brain.Rollout;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -78,7 +80,7 @@ public final class PodUpdates {
         restingSince = Optional.empty();
       }
     } catch (E2dException e) {
-      waitFor("the update of the pods: " + e.getMessage());
+      waitFor(WaitingState.RETRY.of("the update of the pods: " + e.getMessage()));
     }
   }
 
@@ -125,7 +127,7 @@ public final class PodUpdates {
       }
       move(now);
     } catch (E2dException e) {
-      waitFor("the removal of surplus members: " + e.getMessage());
+      waitFor(WaitingState.RETRY.of("the removal of surplus members: " + e.getMessage()));
     }
     return true;
   }
@@ -137,7 +139,7 @@ public final class PodUpdates {
   private void move(Rollout plan) throws E2dException {
     Rollout.Move move = plan.next().orElse(null);
     if (move instanceof Rollout.Defer defer) {
-      waitFor(defer.line());
+      waitFor(WaitingState.PODS.of(defer.line()));
     } else if (move instanceof Rollout.Retire retire) {
       Member member = retire.member();
       locked(plan, Rollout.podOf(member), "remove ", lease -> retire(plan, member, lease));
@@ -188,7 +190,8 @@ public final class PodUpdates {
       }
       throw e;
     }
-    waiting = List.of("the update of pod " + pod.name() + ": in progress");
+    waiting =
+        List.of(WaitingState.MOMENT.of("the update of pod " + pod.name() + ": in progress").line());
     return List.of("pod " + pod.name() + " was evicted, because it is outdated");
   }
 
@@ -220,7 +223,8 @@ public final class PodUpdates {
     return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
   }
 
-  private void waitFor(String line) {
+  private void waitFor(Awaited awaited) {
+    String line = awaited.line();
     if (!waiting.contains(line)) {
       LOG.info("waiting for {}", line);
     }

@@ -94,10 +94,10 @@ final class RestoreOrder {
     if (members.size() != size || cluster.reading().voters() != size) {
       throw NodeControl.refused(
           "the cluster has "
-              + cluster.reading().voters()
-              + " voters of "
-              + members.size()
-              + " members; a restore needs all "
+              + HumanText.count(cluster.reading().voters(), "voter")
+              + " of "
+              + HumanText.count(members.size(), "member")
+              + "; a restore needs all "
               + size
               + " to be voters");
     }

@@ -150,8 +150,8 @@ final class RollingChange {
     if (!own.learner() && voters > 1 && answering.size() < ClusterSpec.quorum(voters)) {
       throw NodeControl.refused(
           "the cluster has "
-              + voters
-              + " voters and no quorum without this one; wait until another has joined");
+              + HumanText.count(voters, "voter")
+              + " and no quorum without this one; wait until another has joined");
     }
     return new Others(
         Optional.of(cluster), successors(answering), own.id() == cluster.reading().leaderId());

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.ProviderState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.Selection;
 
@@ -89,9 +90,8 @@ final class DiscoveryWarnings {
   }
 
   static String missing(String type, List<String> available) {
-    return "discovery.type: '"
-        + type
-        + "': no bundle provides it; waiting for a plugin in plugins/; available are: "
+    return WaitingState.PLUGIN.of("discovery.type: '" + type + "': no bundle provides it")
+        + "; available are: "
         + String.join(", ", available);
   }
 }

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /** Asks each member for its own status. */
@@ -161,8 +162,8 @@ public final class MemberReport {
                 + "; "
                 + answering
                 + " of "
-                + voters.size()
-                + " voters answer; "
+                + HumanText.count(voters.size(), "voter answers", "voters answer")
+                + "; "
                 + (cutOff
                     ? "the cluster has a quorum, but this machine does not reach them: check how"
                         + " it resolves their names, and firewalls"

@@ -22,6 +22,7 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
@@ -128,7 +129,11 @@ final class StatusReport {
         List.of(),
         backups.newest(),
         certificates.get(),
-        List.of(problem.isEmpty() ? "the data directory to be read" : problem),
+        List.of(
+            (problem.isEmpty()
+                    ? WaitingState.MOMENT.of("the data directory to be read")
+                    : WaitingState.RETRY.of(problem))
+                .line()),
         warnings(List.of(), List.of()));
   }
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Finds members that are far behind by their revisions alone, so also those whose node measures
@@ -83,8 +84,7 @@ public final class Stragglers {
             + " is more than "
             + MAX_LAG.toSeconds()
             + " s behind the others, and lacks "
-            + revisions
-            + (revisions == 1 ? " revision" : " revisions"),
+            + HumanText.count(revisions, "revision"),
         "check the disk and the network of " + name + remedy);
   }
 

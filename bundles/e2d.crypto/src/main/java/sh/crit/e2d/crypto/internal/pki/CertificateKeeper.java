@@ -13,6 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.common.text.HumanText;
 
 /**
  * Issues and renews the certificates of a node, if they are its own, and reports the state of all.
@@ -199,7 +200,11 @@ final class CertificateKeeper {
       problem = "is valid from " + begin + " on; wait, or correct this machine's clock";
     } else if (problem.isEmpty() && !now.isBefore(end.minus(early))) {
       problem =
-          "expires on " + end + ", in " + Duration.between(now, end).toDays() + " days; renew it";
+          "expires on "
+              + end
+              + ", in "
+              + HumanText.count(Duration.between(now, end).toDays(), "day")
+              + "; renew it";
     }
     return new CertificateView(
         use,

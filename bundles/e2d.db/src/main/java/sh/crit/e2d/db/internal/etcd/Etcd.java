@@ -308,8 +308,8 @@ public final class Etcd implements AutoCloseable {
             "etcd did not answer within "
                 + time
                 + ", asked "
-                + failed
-                + " times; last: "
+                + (failed == 1 ? "once" : failed + " times")
+                + "; last: "
                 + GrpcStatusText.of(failure.getStatus()),
             failure);
       }

@@ -92,9 +92,11 @@ public record TableModel(
           typeName(),
           "its key has "
               + key.size()
-              + " values, but "
+              + (key.size() == 1 ? " value" : " values")
+              + ", but "
               + values.length
-              + " were given: it is "
+              + (values.length == 1 ? " was" : " were")
+              + " given: it is "
               + names(key));
     }
     String missing = key.get(Arrays.asList(values).indexOf(null)).name();

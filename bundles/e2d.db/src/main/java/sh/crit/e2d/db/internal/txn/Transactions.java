@@ -81,8 +81,8 @@ public final class Transactions implements AutoCloseable {
         Reason.CONFLICT,
         "",
         "the transaction was attempted "
-            + (retries + 1)
-            + " times: "
+            + (retries == 0 ? "once" : (retries + 1) + " times")
+            + ": "
             + last
             + "; reduce concurrent writes to the same rows, or raise E2dbConfig.withRetries");
   }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -69,7 +70,12 @@ final class Clashes {
   List<String> lines() {
     List<String> all = new ArrayList<>(lines);
     if (count > MAX_LINES) {
-      all.add((count - MAX_LINES) + " more addresses, ports or disks are taken");
+      all.add(
+          HumanText.count(
+                  count - MAX_LINES,
+                  "more address, port or disk is",
+                  "more addresses, ports or disks are")
+              + " taken");
     }
     return all;
   }

@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Counts keys, and remembers the first few as examples. */
@@ -13,10 +13,6 @@ final class KeyTally {
 
   private final List<String> examples = new ArrayList<>();
   private long count;
-
-  static String keys(long count) {
-    return String.format(Locale.ROOT, count == 1 ? "%,d key" : "%,d keys", count);
-  }
 
   static String name(Bytes key) {
     return KeyNames.quote(key.toArray(), MAX);
@@ -37,7 +33,7 @@ final class KeyTally {
     if (count > 0) {
       lines.add(
           before
-              + keys(count)
+              + HumanText.keys(count)
               + after
               + ": "
               + String.join(", ", examples)

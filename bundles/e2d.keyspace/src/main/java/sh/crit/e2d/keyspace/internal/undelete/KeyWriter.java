@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -84,7 +85,7 @@ final class KeyWriter {
       throw new E2dException(ErrorCode.FAILED, Undeletion.OPERATION, "", lines.get(0));
     }
     lines.add(
-        "brought back " + KeyTally.keys(back) + " as of revision " + survey.state().revision());
+        "brought back " + HumanText.keys(back) + " as of revision " + survey.state().revision());
     taken.tell(lines, "left ", " that others have created since the plan");
     expired.tell(lines, "left out ", " whose lease has ended since the plan");
     withheld()
@@ -185,7 +186,7 @@ final class KeyWriter {
   /** How far it has got. */
   String share() {
     return String.format(
-        Locale.ROOT, "brought back %,d of %s", back, KeyTally.keys(survey.writes()));
+        Locale.ROOT, "brought back %,d of %s", back, HumanText.keys(survey.writes()));
   }
 
   private KeyTally missing() throws E2dException {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.text.HumanText;
 
 /** The lines of a plan about objects that are left out, or that may not stay or do no good. */
 final class Warnings {
@@ -84,7 +85,7 @@ final class Warnings {
     if (encrypted.count() > 0) {
       lines.add(
           "the owners of "
-              + KeyTally.keys(encrypted.count())
+              + HumanText.keys(encrypted.count())
               + " cannot be read, as with encryption; such keys return in the order of their creation, and are collected if their owners are gone");
     }
   }

@@ -122,10 +122,10 @@ final class GrowthWarning {
       String facts =
           String.format(
               Locale.ROOT,
-              "%s grows by %s and %,d keys a minute, and at this pace the quota is reached in %s",
+              "%s grows by %s and %s a minute, and at this pace the quota is reached in %s",
               name(most.get()),
               HumanText.size(Math.round(60 * most.get().growthBytesPerSecond())),
-              Math.max(0, Math.round(60 * most.get().growthKeysPerSecond())),
+              HumanText.keys(Math.max(0, Math.round(60 * most.get().growthKeysPerSecond()))),
               HumanText.seconds(60 * Math.max(1, Math.round(seconds / 60))));
       word(facts, most.get(), 0);
     }
@@ -150,11 +150,10 @@ final class GrowthWarning {
     String facts =
         String.format(
             Locale.ROOT,
-            "%s has %s in %,d %s and %s in old revisions",
+            "%s has %s in %s and %s in old revisions",
             name(largest),
             HumanText.size(largest.liveBytes()),
-            largest.keys(),
-            largest.keys() == 1 ? "key" : "keys",
+            HumanText.keys(largest.keys()),
             HumanText.size(largest.oldBytes()));
     word(
         facts + grown(counts.getFirst(), view).or(() -> written(view)).orElse(""),

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
@@ -73,11 +74,13 @@ public final class DataDisks {
   }
 
   private String describe(ListedDisk disk) {
-    String remedy =
-        notes().contains(disk.listedIn())
-            ? "the data was there at the last start; if that disk is gone for good, delete "
-            : "if that disk is gone for good, remove it from ";
-    return "the disk of " + disk.place() + " to be mounted; " + remedy + disk.listedIn();
+    boolean noted = notes().contains(disk.listedIn());
+    return WaitingState.DISK
+        .of(
+            disk.place(),
+            noted ? "; the data was there at the last start" : "",
+            (noted ? "delete " : "remove it from ") + disk.listedIn())
+        .line();
   }
 
   /** Notes the disks that the data is on now. Without a note only the machine's tables count. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 
 /**
@@ -131,13 +132,15 @@ public record Readiness(
 
   /** Whether the appliance reads the data directory for the first time. */
   boolean readsData() {
-    return etcdPid == 0 && waitingFor.equals(List.of("the data directory to be read"));
+    return etcdPid == 0
+        && waitingFor.size() == 1
+        && waitingFor.get(0).startsWith("the data directory to be read");
   }
 
   /** Whether its etcd runs and may be loading its data, or receiving that of the cluster. */
   boolean mayLoad() {
     boolean spare = reason.contains("stays a learner");
-    boolean contested = waitingFor.contains("the operator");
+    boolean contested = waitingFor.contains(WaitingState.CONTRADICTION.of().line());
     return etcdPid != 0 && !serves() && !refuses() && !spare && !contested;
   }
 

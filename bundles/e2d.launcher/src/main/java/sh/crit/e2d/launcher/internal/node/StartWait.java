@@ -16,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -36,7 +37,7 @@ public final class StartWait {
   }
 
   /** What a start must wait for now, with the remedy; empty if nothing. */
-  public interface Awaited {
+  public interface Condition {
     Optional<String> now() throws E2dException;
   }
 
@@ -46,7 +47,7 @@ public final class StartWait {
    * @param say receives what is awaited, one line each
    * @return whether the node may start
    */
-  public boolean await(Awaited awaited, Consumer<String> say)
+  public boolean await(Condition awaited, Consumer<String> say)
       throws E2dException, InterruptedException {
     CountDownLatch over = new CountDownLatch(1);
     Map<String, Object> handlers = new HashMap<>();
@@ -92,7 +93,7 @@ public final class StartWait {
   }
 
   private static String toResolve(String name) {
-    return name + " to resolve; mend DNS, or enter the name into /etc/hosts";
+    return WaitingState.OWN_NAME.of(name).line();
   }
 
   /** The status of an appliance that waits. */

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -96,7 +97,8 @@ public final class LogCommand implements Command {
         last = newest;
         if (missed > 0) {
           String text =
-              missed + " entries are left out, because they came faster than they were read";
+              HumanText.count(missed, "entry is", "entries are")
+                  + " left out, because they came faster than they were read";
           unread.add(new LogLine(0, Instant.now(), "warn", "", text));
         }
         fresh.stream().filter(wanted).forEach(unread::add);

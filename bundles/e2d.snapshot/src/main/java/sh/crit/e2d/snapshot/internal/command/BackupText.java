@@ -178,8 +178,7 @@ public final class BackupText {
     }
     page.line(
         pruned.dryRun() ? TextStyle.WARN : TextStyle.GOOD,
-        (pruned.dryRun() ? "would be deleted: " : "deleted: ")
-            + (count == 1 ? "1 backup" : count + " backups"));
+        (pruned.dryRun() ? "would be deleted: " : "deleted: ") + HumanText.count(count, "backup"));
     return page.table(table(pruned.backups(), screen)).text();
   }
 
@@ -212,7 +211,9 @@ public final class BackupText {
     return new TextBuilder(screen)
         .field("new store", view.url())
         .field("as it was at", view.asOf())
-        .field("copied", view.objects() + " objects, " + HumanText.size(view.bytes()))
+        .field(
+            "copied",
+            HumanText.count(view.objects(), "object") + ", " + HumanText.size(view.bytes()))
         .field("cluster", view.clusterId())
         .field("newest state", TextStyle.STRONG, view.state())
         .field("restorable", view.fromTime().isEmpty() ? "that state, and the backups below" : span)

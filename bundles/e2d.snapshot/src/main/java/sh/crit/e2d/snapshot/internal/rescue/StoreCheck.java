@@ -18,6 +18,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.Stores;
@@ -165,6 +166,6 @@ public record StoreCheck(String url, Stores stores, IntSupplier random) {
   }
 
   static String days(Duration age) {
-    return age.toDays() == 1 ? "1 day" : age.toDays() + " days";
+    return HumanText.count(age.toDays(), "day");
   }
 }

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -205,8 +206,9 @@ public record RestoreTester(
   }
 
   private static String keys(EtcdContent.Proof proof) {
-    return "%s keys with hash %s at revision %s"
-        .formatted(proof.keys(), HexId.format(proof.hash()), proof.revision());
+    return "%s with hash %s at revision %s"
+        .formatted(
+            HumanText.count(proof.keys(), "key"), HexId.format(proof.hash()), proof.revision());
   }
 
   private static E2dException differs(String url, String found, String expected) {

@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.snapshot.Backups;
@@ -348,7 +349,7 @@ public final class StandbyDuties {
         && FollowedBackups.continues(parts, role, offer)) {
       if (FollowedBackups.hasJumped(parts, role, position, offer)) {
         if (parts.set(state, role.with(new ClusterRole.Divergence(JUMPED, true)))) {
-          LOG.warn("this standby waits for e2d follow: {}", JUMPED);
+          LOG.warn("{}", WaitingState.STANDBY.of(JUMPED));
         }
         return;
       }

@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
@@ -198,9 +200,11 @@ public final class StandbyLag {
 
   /** How far the standby is behind, for people. */
   public synchronized String behind() {
-    String unit = revisions() == 1 ? "revision" : "revisions";
+
     String count =
-        watch.last().exists() ? revisions() + " " + unit : "an unknown number of revisions";
+        watch.last().exists()
+            ? HumanText.count(revisions(), "revision")
+            : "an unknown number of revisions";
     return String.format(Locale.ROOT, "%s and %.1f s", count, millis() / 1e3);
   }
 
@@ -225,9 +229,7 @@ public final class StandbyLag {
 
   private String problem(ClusterRole of, Duration behind) {
     if (of.divergence() != null) {
-      return "this standby applies no changes: "
-          + of.divergence().what()
-          + "; e2d follow starts it over";
+      return WaitingState.STANDBY.of(of.divergence().what()).line();
     }
     if (record.stops(0) && record.stage() != Stage.REQUESTED && !record.isBy(clusterId)) {
       return "%s has taken over from this standby's primary; e2d follow follows it"
