@@ -60,6 +60,11 @@
     <module>e2d.testkit</module>
   </modules>
 
+  <properties>
+    <!-- False in the modules that others build against. Only these get sources and Javadoc in a release. -->
+    <e2d.internal>true</e2d.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId></dependency>
   </dependencies>
@@ -94,4 +99,41 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For distribution/release. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration><skipSource>${e2d.internal}</skipSource></configuration>
+            <executions>
+              <execution><goals><goal>jar-no-fork</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.2</version>
+            <configuration>
+              <skip>${e2d.internal}</skip>
+              <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
+              <doclint>all,-missing</doclint>
+              <failOnWarnings>true</failOnWarnings>
+              <!-- The jars are no Java modules, and no site has their Javadoc. -->
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <bottom>e2d ${project.version}, under the Apache License 2.0</bottom>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

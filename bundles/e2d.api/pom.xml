@@ -11,4 +11,8 @@
   <artifactId>e2d.api</artifactId>
   <name>e2d.api</name>
   <description>The immutable model, the error codes and the services that bundles share</description>
+
+  <properties>
+    <e2d.internal>false</e2d.internal>
+  </properties>
 </project>

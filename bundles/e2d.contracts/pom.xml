@@ -12,6 +12,10 @@
   <name>e2d.contracts</name>
   <description>Contract kits: what every plugin must do, as abstract test classes</description>
 
+  <properties>
+    <e2d.internal>false</e2d.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>

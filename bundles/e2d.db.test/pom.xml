@@ -12,6 +12,10 @@
   <name>e2d.db.test</name>
   <description>A real etcd for the tests of programs that use e2db</description>
 
+  <properties>
+    <e2d.internal>false</e2d.internal>
+  </properties>
+
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.db</artifactId></dependency>
     <!-- Whoever writes tests has it, in a version of their own. -->

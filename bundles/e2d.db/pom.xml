@@ -13,6 +13,7 @@
   <description>e2db, the object mapper over etcd: a plain library</description>
 
   <properties>
+    <e2d.internal>false</e2d.internal>
     <e2d.test.forks>2</e2d.test.forks>
     <e2d.test.options>${e2d.test.longOptions}</e2d.test.options>
   </properties>

@@ -10,7 +10,11 @@
   </parent>
   <artifactId>e2d.spi</artifactId>
   <name>e2d.spi</name>
-  <description>One package per extension point: discovery, gossip, etcd, crypto</description>
+  <description>The interfaces of plugins, such as discovery, stores and commands, and helpers for them</description>
+
+  <properties>
+    <e2d.internal>false</e2d.internal>
+  </properties>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
