@@ -34,9 +34,10 @@ class GateTest {
       program(file, "");
       Files.write(project.resolve(file), Files.readAllBytes(Script.root().resolve(file)));
     }
-    for (String tool :
-        "check-shell check-page check-go fetch fetch-debian fetch-emulators list-skipped"
-            .split(" ", -1)) {
+    for (String linter : List.of("shell", "page", "workflow", "go")) {
+      program(".ci/check-" + linter, "");
+    }
+    for (String tool : List.of("fetch", "fetch-debian", "fetch-emulators", "list-skipped")) {
       program(".ci/" + tool, "");
     }
     program("itests/tools/build-release", "");
