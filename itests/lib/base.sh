@@ -43,8 +43,8 @@ require_appliance() { [ -x "$1/bin/e2d" ] || die "'$1' is not the directory of a
 
 # Sets "home" to the packaged appliance, or to the unpacked one that APPLIANCE names.
 find_appliance() {
-  home=${APPLIANCE:-$(find "$top/distribution/target" -maxdepth 1 -type d -name 'e2d-*' 2>/dev/null | head -n 1 || true)}
-  [ -n "$home" ] || die 'there is no packaged appliance: run ./mvnw -DskipTests package'
+  home=${APPLIANCE:-$top/distribution/target/e2d-$(e2d_version)}
+  [ -n "${APPLIANCE:-}" ] || require_built "$home"
   require_appliance "$home"
 }
 
@@ -57,6 +57,19 @@ enter_namespaces() { # options of unshare, arguments of the script
 }
 
 pom_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$top/pom.xml"; } # name
+
+# The files of other versions may still lie in distribution/target.
+e2d_version() { pom_property version | sed -n 1p; }
+
+# Makes a release of the tracked files as they are, whether they are committed or not.
+make_release() { # directory for a clone, directory of the release
+  local commit
+  commit=$(git -C "$top" stash create)
+  git clone -q --shared "$top" "$1"
+  git -C "$1" checkout -q "${commit:-$(git -C "$top" rev-parse HEAD)}"
+  "$1/distribution/release" "$2" >"$1.log" 2>&1 || fail "$(tail -n 40 "$1.log")"
+  rm -rf "$1"
+}
 
 now() { date +%s%N; }
 
