@@ -13,8 +13,8 @@ import sh.crit.e2d.contracts.storage.StoreContract;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
- * A plugin author's machine: a repository with e2d's artifacts of this build, created as the guide
- * describes, a local repository, and Maven.
+ * A plugin author's machine: a repository with e2d's artifacts of this build, a local repository,
+ * and Maven.
  */
 final class PluginAuthor implements AutoCloseable {
   private static final Map<String, Class<?>> JARS =

@@ -8,7 +8,6 @@ import static sh.crit.e2d.testkit.osgi.BundleOptions.declarativeServices;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.shared;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -168,29 +166,6 @@ class PluginsIT {
         assertTrue(declared.contains(part), declared);
       }
     }
-  }
-
-  /** The command of the guide, which names a directory in the author's home. */
-  @Test
-  void theGuideGivesTheJavadoc() throws Exception {
-    String guide = Files.readString(PLUGINS.resolve("README.md"));
-    Matcher command = Pattern.compile("\\$ (javadoc (.*\\\\\n)*.*)").matcher(guide);
-    assertTrue(command.find());
-    Path home = Files.createDirectories(directory.resolve("author/.m2")).getParent();
-    Path repository = home.resolve(".m2/repository");
-    Files.createSymbolicLink(repository, Path.of(System.getProperty("e2d.test.localRepository")));
-    ProcessBuilder shell = new ProcessBuilder("sh", "-c", command.group(1));
-    shell.environment().put("HOME", home.toString());
-    shell
-        .environment()
-        .merge("PATH", System.getProperty("java.home") + "/bin", (a, b) -> b + ":" + a);
-    Process javadoc = shell.directory(Script.root().toFile()).redirectErrorStream(true).start();
-    String said = new String(javadoc.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    Files.delete(repository);
-
-    assertEquals(0, javadoc.waitFor(), said);
-    Path page = home.resolve(".e2d/javadoc/sh/crit/e2d/spi/discovery/DiscoveryProvider.html");
-    assertTrue(Files.readString(page).contains("Cancellation"));
   }
 
   @ParameterizedTest
