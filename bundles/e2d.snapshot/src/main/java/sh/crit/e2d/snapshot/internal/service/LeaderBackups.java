@@ -35,6 +35,7 @@ final class LeaderBackups {
   private final AtomicLong requested = new AtomicLong();
 
   private final AtomicLong authVersion = new AtomicLong();
+  private final AtomicLong cluster = new AtomicLong();
   private volatile long served;
   private volatile boolean making;
   private volatile Optional<Schedule> schedule = Optional.empty();
@@ -51,11 +52,17 @@ final class LeaderBackups {
   }
 
   void start(Function<Job, Schedule> scheduler, BooleanSupplier leads, BackupStatus status) {
+    BooleanSupplier checked = recorder.isPresent() ? leads : () -> noticingRestore(leads);
     schedule =
         Optional.of(
             scheduler.apply(
                 new Job(
-                    "backup", settings.interval(), BEFORE_FIRST, leads, this::turn, status::next)));
+                    "backup",
+                    settings.interval(),
+                    BEFORE_FIRST,
+                    checked,
+                    this::turn,
+                    status::next)));
     if (settings.auto()) {
       var unused =
           scheduler.apply(
@@ -108,6 +115,29 @@ final class LeaderBackups {
       making = false;
     }
     recorder.ifPresent(Recorder::noteNewBackup);
+  }
+
+  /**
+   * Tells whether this node leads, and brings the next turn forward if it leads another cluster
+   * than before. Until a restored cluster has its first backup, a total loss undoes the restore. A
+   * recorder asks for that backup itself.
+   */
+  private boolean noticingRestore(BooleanSupplier leads) {
+    if (!leads.getAsBoolean()) {
+      // A new leader's node makes a backup anyway.
+      cluster.set(0);
+      return false;
+    }
+    try {
+      long now = member.status().clusterId();
+      long before = cluster.getAndSet(now);
+      if (before != 0 && before != now) {
+        soon();
+      }
+    } catch (E2dException e) {
+      LOG.debug("the member does not tell its cluster", e);
+    }
+    return true;
   }
 
   /** This only brings the next turn forward, which compares the member with the last backup. */

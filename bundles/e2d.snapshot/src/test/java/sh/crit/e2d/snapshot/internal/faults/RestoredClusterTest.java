@@ -154,4 +154,23 @@ class RestoredClusterTest {
     recorder.turn(true);
     assertEquals("etcd is away", String.join("", world.problems));
   }
+
+  /**
+   * Until then, a total loss would undo the restore. A cluster of one has the same leader again.
+   */
+  @Test
+  void withoutARecorderTheFirstBackupFollowsSoonToo() throws Exception {
+    World world = new World(dir, EveryStepTest.forms().get(0));
+    world.change();
+    world.node().start();
+    world.timing.pass(Duration.ofSeconds(110));
+    String restored = world.node().offers().newest().orElseThrow().id();
+    world.etcd.restored(world.fetched(world.node(), restored));
+    Path marker = new NodeFiles(dir.resolve("data")).restoreMarker();
+    Files.createDirectories(marker.getParent());
+    Files.writeString(marker, "{\"backup\":\"" + restored + "\"}");
+
+    world.timing.pass(Duration.ofSeconds(35));
+    assertEquals(world.etcd.clusterId, world.node().offers().newest().orElseThrow().clusterId());
+  }
 }

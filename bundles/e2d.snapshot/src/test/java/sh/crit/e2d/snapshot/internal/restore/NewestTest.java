@@ -232,15 +232,16 @@ class NewestTest {
     restoredFrom(bench, newest(bench), ",\"time\":\"" + bench.timing.instant() + "\"");
     BackupView copy = bench.backup(bench.node(), 101);
     assertEquals(copy.id(), newest(bench));
+    int stored = node.service().list().size();
 
     bench.etcd.keys.clear();
     bench.etcd.clusterId = 0xc1;
     bench.settle(node, Claimant.Role.SERVING);
     bench.timing.pass(Duration.ofMinutes(1));
     assertNotEquals(copy.id(), newest(bench));
-    assertEquals(3, node.service().list().size(), "once");
+    assertEquals(stored + 1, node.service().list().size(), "once");
     bench.timing.pass(Duration.ofHours(1));
-    assertEquals(3, node.service().list().size());
+    assertEquals(stored + 1, node.service().list().size());
   }
 
   @Test
