@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Dictionary;
 import java.util.Enumeration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +25,12 @@ import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.config.internal.schema.PluginSetting;
 
-/** Writes the differences between the configuration and Config Admin. */
+/**
+ * Writes the differences between the configuration and Config Admin. A PID whose settings are as
+ * they were last published is left alone until its {@link #changes} were read, because it may hold
+ * another thread's change that still waits for its review. Of two simultaneous writes to one PID,
+ * Config Admin itself keeps only the later.
+ */
 final class ConfigAdminWriter {
   /** Set by Config Admin itself. */
   private static final Set<String> AUTOMATIC =
@@ -33,6 +40,9 @@ final class ConfigAdminWriter {
 
   /** The declared properties that the PIDs of plugins were last given. */
   private Map<String, Map<String, Object>> ofPlugins = Map.of();
+
+  /** The settings that each PID was last published with, unless somebody has written it since. */
+  private final Map<String, Map<String, Object>> published = new HashMap<>();
 
   ConfigAdminWriter(ConfigurationAdmin admin) {
     this.admin = admin;
@@ -47,6 +57,23 @@ final class ConfigAdminWriter {
    */
   Set<String> write(Map<String, Map<String, Object>> wanted, Collection<String> optional)
       throws IOException {
+    Map<String, Map<String, Object>> due = new LinkedHashMap<>(wanted);
+    due.keySet().removeIf(pid -> isPublished(pid, wanted));
+    Set<String> written =
+        update(due, optional.stream().filter(pid -> !isPublished(pid, wanted)).toList());
+    optional.forEach(pid -> published.put(pid, Map.of()));
+    published.putAll(wanted);
+    return written;
+  }
+
+  private boolean isPublished(String pid, Map<String, Map<String, Object>> wanted) {
+    return published.containsKey(pid)
+        && same(FrameworkUtil.asDictionary(published.get(pid)), wanted.getOrDefault(pid, Map.of()));
+  }
+
+  private Set<String> update(Map<String, Map<String, Object>> wanted, Collection<String> optional)
+      throws IOException {
+    optional.forEach(published::remove);
     Set<String> written = new TreeSet<>();
     for (String pid : optional) {
       if (!wanted.containsKey(pid) && delete(pid)) {
@@ -71,6 +98,7 @@ final class ConfigAdminWriter {
         from.get(Keys.PLUGIN_SETTINGS).isEmpty() ? Map.of() : declared.get().properties(from);
     Set<String> pids = new TreeSet<>(wanted.keySet());
     pids.addAll(ofPlugins.keySet());
+    pids.removeIf(pid -> isPublished(pid, wanted));
     Map<String, Map<String, Object>> all = new TreeMap<>();
     for (String pid : pids) {
       Map<String, Object> properties = read(pid).orElseGet(TreeMap::new);
@@ -89,7 +117,8 @@ final class ConfigAdminWriter {
         all.put(pid, properties);
       }
     }
-    Set<String> written = write(all, pids);
+    Set<String> written = update(all, pids);
+    pids.forEach(pid -> published.put(pid, wanted.getOrDefault(pid, Map.of())));
     ofPlugins = wanted;
     return written;
   }
@@ -103,6 +132,7 @@ final class ConfigAdminWriter {
   List<SettingChange> changes(
       String pid, sh.crit.e2d.config.Configuration inForce, Supplier<PluginSettings> declared)
       throws IOException {
+    published.remove(pid);
     Optional<Pid> own = Pid.of(pid);
     if (own.isPresent()) {
       return PropertyChanges.of(own.get(), read(pid), inForce);

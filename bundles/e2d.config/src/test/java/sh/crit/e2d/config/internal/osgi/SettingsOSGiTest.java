@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.SynchronousConfigurationListener;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
@@ -351,5 +354,29 @@ class SettingsOSGiTest extends PublisherFixture {
         command.complete(new Call("config set", List.of("snapshot.encryption"), Map.of())));
     assertEquals(
         List.of("snapshot.file"), command.complete(new Call("config unset", List.of(), Map.of())));
+  }
+
+  /** The second writer comes after the first value is stored, and before that is reviewed. */
+  @Test
+  void aDirectChangeDoesNotTakeBackAnotherThatIsUnderWay() throws Exception {
+    AtomicBoolean armed = new AtomicBoolean();
+    SynchronousConfigurationListener second =
+        event -> {
+          try {
+            if (armed.getAndSet(false)) {
+              put(CORE, "zone", "a");
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    framework.context().registerService(SynchronousConfigurationListener.class, second, null);
+    start(FORMER);
+    armed.set(true);
+
+    put(SNAPSHOT, "compression", "gzip");
+
+    assertEquals("a", property(CORE, "zone"));
+    assertEquals("gzip", property(SNAPSHOT, "compression"));
   }
 }
