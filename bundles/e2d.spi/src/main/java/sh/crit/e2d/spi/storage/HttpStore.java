@@ -259,7 +259,7 @@ public abstract class HttpStore implements Store {
 
   /** An error about an object, with its URL. */
   protected final E2dException failure(ErrorCode code, String key, String why) {
-    String url = at.base() + key;
+    String url = at.urlOfKey(key);
     return new E2dException(code, operation, url, url + ": " + why);
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.spi.http.HttpApi;
 
 /**
  * The parts of a URL of the form {@code scheme://bucket[/path]}. Without a path the object is
@@ -21,6 +22,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 public record ObjectUrl(String base, String bucket, String folder, String newest) {
   /** The name of the newest backup if a URL specifies only a folder. */
   public static final String DEFAULT_NAME = "etcd.snapshot";
+
+  /** What {@link #parse} refuses in a path, or reads as something else. */
+  private static final Pattern ESCAPED = Pattern.compile("[\\p{Z}\\p{Cc}%?#@\"<>\\\\^`{|}\\[\\]]");
 
   /**
    * Parses a URL.
@@ -101,9 +105,13 @@ public record ObjectUrl(String base, String bucket, String folder, String newest
         .filter(ObjectNames::valid);
   }
 
-  /** The URL of an object, for people. */
+  /** The URL of an object, for people, in a form that they can give to a command. */
   public String url(String name) {
-    return base + folder + name;
+    return urlOfKey(folder + name);
+  }
+
+  String urlOfKey(String key) {
+    return base + ESCAPED.matcher(key).replaceAll(found -> HttpApi.encoded(found.group()));
   }
 
   private static E2dException refused(String subject, String why) {

@@ -64,4 +64,10 @@ class ObjectUrlTest {
     assertEquals("gs://bucket/f/h/a", at.url("h/a"));
     assertThrows(E2dException.class, () -> at.key("../a"));
   }
+
+  @Test
+  void aPrintedUrlNamesTheSameObject() throws E2dException {
+    String url = "gs://bucket/a%20b+c%2541%3F%23%40/etcd.snapshot";
+    assertEquals(url, ObjectUrl.parse(url, Pattern.compile("[a-z]+")).url("etcd.snapshot"));
+  }
 }

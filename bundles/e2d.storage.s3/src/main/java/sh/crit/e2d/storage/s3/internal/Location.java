@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.ObjectNames;
+import sh.crit.e2d.spi.storage.ObjectUrl;
 
 /**
  * The parts of a URL.
@@ -117,7 +118,7 @@ record Location(
   }
 
   String url(String key) {
-    return base + key + (query.isEmpty() ? "" : "?" + query);
+    return new ObjectUrl(base, bucket, "", newest).url(key) + (query.isEmpty() ? "" : "?" + query);
   }
 
   /** Names a setting in a message, as the user has to write it for this store. */

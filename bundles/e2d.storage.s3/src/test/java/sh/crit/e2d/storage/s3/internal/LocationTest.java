@@ -80,4 +80,11 @@ class LocationTest {
       assertEquals(expected > 70L << 30, sizes.size() > 8 << 20, "no more memory than it takes");
     }
   }
+
+  @Test
+  void aPrintedUrlNamesTheSameObject() throws E2dException {
+    String url = "s3://bucket/a%20b+c%2541%3F%23%40/etcd.snapshot?region=r";
+    Location at = Location.parse(url);
+    assertEquals(url, at.url(at.key(at.newest())));
+  }
 }
