@@ -191,6 +191,8 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
     }
     if (leasesKnown ? !leased.take(record) : record.lease() == 0) {
       state.detector.take(record, value);
+    } else if (record.deletion() && leased.isInexact() && state.inexactFrom == 0) {
+      state.inexactFrom = record.revision();
     }
     taken = Optional.of(record.position());
   }

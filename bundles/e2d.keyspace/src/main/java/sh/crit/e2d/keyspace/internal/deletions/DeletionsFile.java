@@ -34,6 +34,9 @@ final class DeletionsFile {
     /** When that revision was last seen to be the newest, in milliseconds since 1970. */
     long time;
 
+    /** The first revision of which a deletion may have been taken for an expiry; 0 for none. */
+    long inexactFrom;
+
     DeletionDetector detector = new DeletionDetector();
 
     /** The deletions in data that the cluster has replaced since, the newest first. */
@@ -52,6 +55,10 @@ final class DeletionsFile {
       revision = after;
     }
 
+    private boolean isExact(MassDeletion deletion) {
+      return inexactFrom == 0 || deletion.keys().last() < inexactFrom;
+    }
+
     /** Differs whenever {@link #views} does, and is cheaper. */
     List<List<MassDeletion>> findings() {
       return List.of(detector.underWay(), detector.ended(), replaced);
@@ -60,8 +67,8 @@ final class DeletionsFile {
     List<MassDeletionView> views() {
       List<MassDeletion> ended = detector.ended();
       return Stream.concat(
-              present().map(each -> each.view(ended.contains(each), true)),
-              replaced.stream().map(each -> each.view(true, false)))
+              present().map(each -> each.view(ended.contains(each), true, isExact(each))),
+              replaced.stream().map(each -> each.view(true, false, isExact(each))))
           .limit(DeletionDetector.KEPT)
           .toList();
     }

@@ -36,6 +36,11 @@ final class LeasedKeys {
     return (remove(hash) || overflow.get(bit(hash))) && record.deletion();
   }
 
+  /** Whether the table has been full, so that some keys may be taken for leased ones. */
+  boolean isInexact() {
+    return !overflow.isEmpty();
+  }
+
   /** That of the last record. */
   long revision() {
     return revision;

@@ -11,8 +11,9 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
    * Words it. The command names a revision, which is exact and the same on all nodes.
    *
    * @param undoable whether its revisions belong to the history that the cluster has now
+   * @param exact false if some of its keys may have been taken for {@link LeasedKeys}
    */
-  MassDeletionView view(boolean ended, boolean undoable) {
+  MassDeletionView view(boolean ended, boolean undoable, boolean exact) {
     String from = Instant.ofEpochSecond(keys.from() / 1000).toString();
     String to = Instant.ofEpochSecond((keys.to() + 999) / 1000).toString();
     String whose =
@@ -31,7 +32,8 @@ record MassDeletion(DeletionScope scope, DeletedKeys keys) {
         ended,
         String.format(
             Locale.ROOT,
-            "%,d keys %s were deleted between %s and %s",
+            "%s%,d keys %s were deleted between %s and %s",
+            exact ? "" : "at least ",
             keys.count(),
             whose,
             from,

@@ -14,11 +14,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.keyspace.internal.follow.RecordFollower;
+import sh.crit.e2d.keyspace.internal.follow.RecordListener.Round;
+import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.spi.etcd.KeyRecord;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -150,5 +155,30 @@ class DeletionMonitorTest {
       restart();
     }
     assertCommands("e2d undelete --prefix /a/ --at 1006000002", "");
+  }
+
+  @Test
+  void aCountSaysSoIfTooManyLeasesMakeItInexact() throws Exception {
+    restart();
+    Round round = new Round(now, now.plusSeconds(60), 2, 4, true);
+    watch.begin(round);
+    take("/first", 2, 1, 0);
+    take("/leased/", 3, 500_000, 7);
+    take("/a/", 4, 2000, 0);
+    watch.end(round);
+
+    MassDeletionView found = watch.recent().get(0);
+    assertTrue(found.keys() < 2000, found::toString);
+    assertTrue(found.summary().startsWith("at least 1,9"), found::summary);
+  }
+
+  /** Passes one revision on, which writes keys if they have a lease, and otherwise deletes them. */
+  private void take(String prefix, long revision, int keys, long lease) throws E2dException {
+    for (int i = 0; i < keys; i++) {
+      Position position = new Position(revision, i);
+      watch.take(
+          new KeyRecord(position, Bytes.of(prefix + i), lease == 0, 0, 0, lease, 0),
+          () -> Bytes.of(""));
+    }
   }
 }
