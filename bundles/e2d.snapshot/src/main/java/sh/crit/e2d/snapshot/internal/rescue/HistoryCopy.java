@@ -100,7 +100,10 @@ final class HistoryCopy {
     for (StoredObject description : unreadable) {
       transfer(description);
     }
-    return view(url, asOf);
+    RescueView view = view(url, asOf);
+    progress.accept(
+        "the copy ends with " + view.state() + ", so the cluster's last writes may be missing");
+    return view;
   }
 
   /** Descriptions name their objects, so they are written anew unless they cannot be read. */

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -180,5 +181,12 @@ class RescueTest {
     bench.faults.readOnly = true;
     assertEquals(
         List.of(Result.FAILED), node.service().check("n1").stream().map(Finding::result).toList());
+  }
+
+  @Test
+  void saysThatTheLastWritesMayBeMissing() throws Exception {
+    List<String> lines = new ArrayList<>();
+    node.service().rescue(before.toString(), target.toUri().toString(), lines::add);
+    assertTrue(lines.get(lines.size() - 1).contains("last writes"), lines::toString);
   }
 }
