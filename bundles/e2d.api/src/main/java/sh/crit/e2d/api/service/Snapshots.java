@@ -184,8 +184,14 @@ public interface Snapshots {
    * @param revision the last revision in it; 0 if it is not known
    * @param base the backup that it is based on
    * @param otherStore the URL of its store; empty if that is the cluster's own
+   * @param note why it may not be the state at the wanted time, in one line; or empty
    */
-  record Target(String id, long revision, BackupView base, String otherStore) {
+  record Target(String id, long revision, BackupView base, String otherStore, String note) {
+    /** A state without a note. */
+    public Target(String id, long revision, BackupView base, String otherStore) {
+      this(id, revision, base, otherStore, "");
+    }
+
     /** A state in the cluster's own store. */
     public Target(String id, long revision, BackupView base) {
       this(id, revision, base, "");

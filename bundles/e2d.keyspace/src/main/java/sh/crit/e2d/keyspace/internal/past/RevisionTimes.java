@@ -10,6 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.RecordingPause;
 import sh.crit.e2d.common.text.TypedTime;
 import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
@@ -134,8 +135,19 @@ final class RevisionTimes {
       sources.note(
           "%s is taken as revision %s, although %s may have existed by then"
               .formatted(HumanText.time(time), revision, moment(revision + 1).text()));
+    } else if (revision < sources.latest() && !wasSeenAt(revision, time)) {
+      Optional<Instant> last = time(revision).latest();
+      Optional<Instant> next = time(revision + 1).latest();
+      last.flatMap(from -> next.flatMap(to -> new RecordingPause(from, to).note(time)))
+          .ifPresent(sources::note);
     }
     return revision;
+  }
+
+  /** Whether the cluster is known to have had no later revision at that time. */
+  private boolean wasSeenAt(long revision, Instant time) throws E2dException {
+    return samples().stream()
+        .anyMatch(each -> each.revision() <= revision && each.held() >= time.toEpochMilli());
   }
 
   /** Returns the revision, unless it is outside the history. */

@@ -41,6 +41,7 @@ import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.storage.file.internal.FileStorage;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -55,6 +56,9 @@ public final class PastBench implements AutoCloseable {
   long free = FreeSpace.UNKNOWN;
   boolean hasStore = true;
 
+  /** The age that new backups and recorded changes have. */
+  Duration ago = Duration.ZERO;
+
   private final Path dir;
   private final Stores stores = new Stores();
   private final EtcdClient client =
@@ -65,10 +69,10 @@ public final class PastBench implements AutoCloseable {
                   new Class<?>[] {EtcdConfig.class},
                   (proxy, method, arguments) -> method.getDefaultValue()));
 
-  private static final class WallClock implements Timing {
+  private final class WallClock implements Timing {
     @Override
     public Instant instant() {
-      return Instant.now();
+      return Instant.now().minus(ago);
     }
 
     @Override
@@ -153,6 +157,31 @@ public final class PastBench implements AutoCloseable {
     return node().service().make(false, line -> {}).id();
   }
 
+  private EtcdChanges earlierChanges() {
+    EtcdChanges real = client.changes();
+    return (EtcdChanges)
+        Proxy.newProxyInstance(
+            EtcdChanges.class.getClassLoader(),
+            new Class<?>[] {EtcdChanges.class},
+            (proxy, method, arguments) -> {
+              Object result = method.invoke(real, arguments);
+              return result instanceof EtcdChanges.Feed feed ? new Earlier(feed, ago) : result;
+            });
+  }
+
+  private record Earlier(EtcdChanges.Feed feed, Duration by) implements EtcdChanges.Feed {
+    @Override
+    public Optional<EtcdChanges.Revision> next(Duration wait) throws E2dException {
+      return feed.next(wait)
+          .map(r -> new EtcdChanges.Revision(r.number(), r.observed().minus(by), r.changes()));
+    }
+
+    @Override
+    public void close() {
+      feed.close();
+    }
+  }
+
   /** Stores the changes so far. */
   void record() {
     ChunkStore chunks = new ChunkStore(CIPHER, Optional.empty(), false);
@@ -163,7 +192,7 @@ public final class PastBench implements AutoCloseable {
                 () -> new Catalog(stores.open(url), new CatalogCache()),
                 new Chains(chunks),
                 chunks,
-                client.changes(),
+                ago.isZero() ? client.changes() : earlierChanges(),
                 new OwnMember(client.cluster(), client.content(), etcd.clientUrl, () -> "")),
             Instant::now,
             () -> {},

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -268,5 +269,21 @@ class PastTest {
     bench.restore(backup, flags);
     bench.backUp();
     bench.write("/new=1");
+  }
+
+  @Test
+  void aTimeAtWhichNobodyWatchedIsNotTakenForExact() throws Exception {
+    bench.ago = Duration.ofHours(1);
+    bench.backUp();
+    long first = bench.write("/a=1");
+    bench.record();
+    bench.ago = Duration.ZERO;
+    bench.write("/a=2");
+    bench.record();
+    Instant between = Instant.now().minus(Duration.ofMinutes(30));
+    assertHas("no change was recorded between ", diff(between, "").notes());
+
+    bench.samples.add(bench.cluster(), first, between.plusSeconds(1));
+    assertEquals(List.of(), diff(between, "").notes());
   }
 }

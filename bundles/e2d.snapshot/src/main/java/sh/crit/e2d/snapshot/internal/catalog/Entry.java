@@ -25,6 +25,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param verified when it was last read back and found intact
  * @param problem why it was found damaged when it was last read, one line; or empty
  * @param drilled the last restore test
+ * @param damagedAfter where the changes after it end, if a command has found them damaged
  */
 public record Entry(
     String id,
@@ -36,7 +37,12 @@ public record Entry(
     Optional<Instant> verified,
     String problem,
     Optional<RestoreTest> drilled,
-    Agreement agreement) {
+    Agreement agreement,
+    Optional<LastGood> damagedAfter) {
+
+  /** The last recorded revision before a damaged or missing chunk, and its time. */
+  public record LastGood(long revision, Instant time) {}
+
   /**
    * How the member from which a backup was taken compared with the others afterwards.
    *
@@ -98,7 +104,8 @@ public record Entry(
         Optional.empty(),
         "",
         Optional.empty(),
-        Agreement.NONE);
+        Agreement.NONE,
+        Optional.empty());
   }
 
   /**
@@ -133,7 +140,18 @@ public record Entry(
   /** Adds the results of reading another program's backup. */
   public Entry read(Report found) {
     return isForeign()
-        ? new Entry(id, object, time, origin, found, proof, verified, problem, drilled, agreement)
+        ? new Entry(
+            id,
+            object,
+            time,
+            origin,
+            found,
+            proof,
+            verified,
+            problem,
+            drilled,
+            agreement,
+            damagedAfter)
         : this;
   }
 
@@ -189,7 +207,8 @@ public record Entry(
     Stored hashed = new Stored(stored().bytes(), sha256);
     Report all =
         new Report(report.database(), hashed, report.compression(), seal(), 0, report.keyId());
-    return new Entry(id, object, time, known, all, proof, verified, problem, drilled, agreement);
+    return new Entry(
+        id, object, time, known, all, proof, verified, problem, drilled, agreement, damagedAfter);
   }
 
   public Entry on(Timeline timeline) {
@@ -203,21 +222,48 @@ public record Entry(
         verified,
         problem,
         drilled,
-        agreement);
+        agreement,
+        damagedAfter);
   }
 
   public Entry at(String otherObject) {
     return new Entry(
-        id, otherObject, time, origin, report, proof, verified, problem, drilled, agreement);
+        id,
+        otherObject,
+        time,
+        origin,
+        report,
+        proof,
+        verified,
+        problem,
+        drilled,
+        agreement,
+        damagedAfter);
   }
 
   public Entry withProof(Optional<EtcdContent.Proof> member) {
     return new Entry(
-        id, object, time, origin, report, member, verified, problem, drilled, agreement);
+        id,
+        object,
+        time,
+        origin,
+        report,
+        member,
+        verified,
+        problem,
+        drilled,
+        agreement,
+        damagedAfter);
   }
 
   public Entry with(Agreement found) {
-    return new Entry(id, object, time, origin, report, proof, verified, problem, drilled, found);
+    return new Entry(
+        id, object, time, origin, report, proof, verified, problem, drilled, found, damagedAfter);
+  }
+
+  public Entry withDamageAfter(Optional<LastGood> end) {
+    return new Entry(
+        id, object, time, origin, report, proof, verified, problem, drilled, agreement, end);
   }
 
   /** Whether it may hold data that the majority contradicts. Reading it cannot disprove that. */
@@ -247,7 +293,17 @@ public record Entry(
     return isContradicted()
         ? this
         : new Entry(
-            id, object, time, origin, report, proof, Optional.of(when), "", drilled, agreement);
+            id,
+            object,
+            time,
+            origin,
+            report,
+            proof,
+            Optional.of(when),
+            "",
+            drilled,
+            agreement,
+            damagedAfter);
   }
 
   /** Marks it as damaged, and no longer as verified. */
@@ -255,7 +311,17 @@ public record Entry(
     return isContradicted()
         ? this
         : new Entry(
-            id, object, time, origin, report, proof, Optional.empty(), why, drilled, agreement);
+            id,
+            object,
+            time,
+            origin,
+            report,
+            proof,
+            Optional.empty(),
+            why,
+            drilled,
+            agreement,
+            damagedAfter);
   }
 
   /** Adds a restore test. One that passed also verifies the backup. */
@@ -271,7 +337,8 @@ public record Entry(
             verified,
             problem,
             Optional.of(trial),
-            agreement);
+            agreement,
+            damagedAfter);
     return trial.passed() ? tested.verifiedAt(trial.time()) : tested;
   }
 

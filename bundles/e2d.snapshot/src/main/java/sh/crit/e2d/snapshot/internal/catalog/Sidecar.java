@@ -64,7 +64,10 @@ record Sidecar(Store store, BackupObjectNames names) {
       String problem,
       Drill drilled,
       FailedDrill drillFailed,
-      Compared comparison) {}
+      Compared comparison,
+      LastGood damagedAfter) {}
+
+  private record LastGood(long revision, String time) {}
 
   private record Compared(String member, List<String> agreed, String suspect) {}
 
@@ -155,7 +158,11 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.problem(),
             entry.drilled().filter(Entry.RestoreTest::passed).map(Sidecar::drill).orElse(null),
             entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
-            entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement())));
+            entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement()),
+            entry
+                .damagedAfter()
+                .map(end -> new LastGood(end.revision(), end.time().toString()))
+                .orElse(null)));
   }
 
   /**
@@ -221,7 +228,9 @@ record Sidecar(Store store, BackupObjectNames names) {
         Optional.ofNullable(from.drilled())
             .map(Sidecar::drill)
             .or(() -> Optional.ofNullable(from.drillFailed()).map(Sidecar::failed)),
-        from.comparison() == null ? Entry.Agreement.NONE : agreement(from.comparison()));
+        from.comparison() == null ? Entry.Agreement.NONE : agreement(from.comparison()),
+        Optional.ofNullable(from.damagedAfter())
+            .map(end -> new Entry.LastGood(end.revision(), Instant.parse(end.time()))));
   }
 
   private static Compared agreement(Entry.Agreement from) {

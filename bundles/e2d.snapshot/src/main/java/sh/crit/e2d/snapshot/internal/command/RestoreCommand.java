@@ -72,7 +72,11 @@ public final class RestoreCommand implements Command {
               + " running cluster; with --to DIR it unpacks one into a new data directory");
     }
     // Converts a time to an ID at once, so that the operator confirms exactly what was shown.
-    String id = snapshots.find(call.argument(), at).id();
+    Snapshots.Target target = snapshots.find(call.argument(), at);
+    String id = target.id();
+    if (!target.note().isEmpty()) {
+      call.progress().accept(target.note());
+    }
     Map<String, String> flags = new LinkedHashMap<>(call.flags());
     flags.remove("--at");
     return Orders.give(

@@ -30,7 +30,7 @@ public final class Chains {
 
   private final ChunkCopies copies;
   private final Map<Key, Chunk> known = new ConcurrentHashMap<>();
-  private final Map<String, Span> beforeDamage = new ConcurrentHashMap<>();
+  private final Map<String, Entry.LastGood> beforeDamage = new ConcurrentHashMap<>();
 
   private record Key(String name, String version) {}
 
@@ -80,7 +80,7 @@ public final class Chains {
     Chain chain = walk(walk, ChainFolder.outermost(walk.folder.all()));
     if (chain.broken().filter(Chains::isBreak).isPresent()) {
       Instant time = chain.time(chain.reach()).orElse(base.time());
-      beforeDamage.put(base.id(), Span.of(base).through(time, chain.reach()));
+      beforeDamage.put(base.id(), new Entry.LastGood(chain.reach(), time));
     } else {
       beforeDamage.remove(base.id());
     }
@@ -88,7 +88,7 @@ public final class Chains {
   }
 
   /** Returns how far the chain of a backup led, if its last reading ended at damage. */
-  Optional<Span> beforeDamage(Entry base) {
+  public Optional<Entry.LastGood> beforeDamage(Entry base) {
     return Optional.ofNullable(beforeDamage.get(base.id()));
   }
 

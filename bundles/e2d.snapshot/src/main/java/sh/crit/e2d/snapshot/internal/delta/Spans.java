@@ -13,7 +13,8 @@ import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 
 /**
  * Finds stretches of history that have no gap. It goes by names and last chunks, so it knows of
- * damage only where this node has found it. Safe for several threads.
+ * damage only where this node has found it, or a command has noted it in a backup's description.
+ * Safe for several threads.
  */
 public record Spans(Chains chains) {
 
@@ -58,9 +59,9 @@ public record Spans(Chains chains) {
    */
   private Span withChanges(Span begun, Catalog catalog, Entry backup, ChainFolder surveyed)
       throws E2dException {
-    Optional<Span> good = chains.beforeDamage(backup);
+    Optional<Entry.LastGood> good = chains.beforeDamage(backup).or(backup::damagedAfter);
     if (good.isPresent()) {
-      return begun.through(good.get().to(), good.get().lastRevision());
+      return begun.through(good.get().time(), good.get().revision());
     }
     if (surveyed == null) {
       return begun;

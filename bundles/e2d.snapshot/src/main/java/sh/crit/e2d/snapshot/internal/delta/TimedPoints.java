@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.RecordingPause;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -73,6 +75,26 @@ public final class TimedPoints {
       }
     }
     return Optional.ofNullable(found.get()).or(() -> state.chain().time(state.revision()));
+  }
+
+  /** Says so if the state that was found for a time may be an earlier one. */
+  public Optional<String> note(Point state, Instant time) throws E2dException {
+    Chain chain = state.chain();
+    Instant last = written(state).filter(chain.base().time()::isBefore).orElse(chain.base().time());
+    if (state.revision() >= chain.reach()) {
+      return listing.entries().stream()
+          .filter(e -> e.sameTimeline(chain.base()) && e.origin().revision() > state.revision())
+          .filter(e -> e.time().isAfter(time) && state.replays())
+          .map(Entry::time)
+          .min(Comparator.naturalOrder())
+          .map(
+              next ->
+                  ("the store lacks the changes between %s and the backup of %s,"
+                          + " so this state may lack writes")
+                      .formatted(HumanText.time(last), HumanText.time(next)));
+    }
+    Optional<Instant> next = written(new Point(chain, state.revision() + 1, true));
+    return next.flatMap(end -> new RecordingPause(last, end).note(time));
   }
 
   /** Whether what came next has a wrong time, so that it may have come before the wanted one. */

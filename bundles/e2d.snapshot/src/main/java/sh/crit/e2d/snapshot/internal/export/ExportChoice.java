@@ -62,6 +62,13 @@ record ExportChoice(
     return List.of(points.byTime(catalog, listing, now).find(id, time, cluster));
   }
 
+  /** See {@link TimedPoints#note}. */
+  Optional<String> note(Point state, String at) throws E2dException {
+    return at.isEmpty() || TypedTime.isRevision(at)
+        ? Optional.empty()
+        : points.byTime(catalog, listing, now).note(state, time(at));
+  }
+
   private Instant time(String typed) throws E2dException {
     try {
       return TypedTime.parse(typed, now.atZone(ZoneId.systemDefault()));

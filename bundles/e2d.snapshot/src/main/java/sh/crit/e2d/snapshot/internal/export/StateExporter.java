@@ -79,7 +79,8 @@ public record StateExporter(
       Optional<Origin> running,
       List<Point> ways,
       boolean named,
-      boolean rewinds) {}
+      boolean rewinds,
+      Optional<String> note) {}
 
   /** A state, and what the time since then has made of it. */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
@@ -97,18 +98,25 @@ public record StateExporter(
         owner.requireOwn(catalog, listing, running);
       }
       OptionalLong cluster = running.stream().mapToLong(Origin::clusterId).findFirst();
-      List<Point> ways =
+      ExportChoice choice =
           new ExportChoice(
-                  points,
-                  catalog,
-                  listing,
-                  cluster,
-                  owner.isUnclaimed(catalog, listing),
-                  clock.instant())
-              .find(id, at);
+              points,
+              catalog,
+              listing,
+              cluster,
+              owner.isUnclaimed(catalog, listing),
+              clock.instant());
+      List<Point> ways = choice.find(id, at);
       hold.keepOnly(
           ways.stream().flatMap(way -> BackupsInUse.ids(way).stream()).collect(Collectors.toSet()));
-      Found found = new Found(listing, running, ways, !id.isEmpty(), !(id + at).isEmpty());
+      Found found =
+          new Found(
+              listing,
+              running,
+              ways,
+              !id.isEmpty(),
+              !(id + at).isEmpty(),
+              choice.note(ways.get(0), at));
       return exportFound(catalog, found, target, RestoreMeter.untimed(lines));
     } catch (E2dException e) {
       throw Restore.askingForKeyFlag(e);
@@ -129,6 +137,7 @@ public record StateExporter(
         if (encrypted && base.seal().isEmpty()) {
           notes.add(requireNamed(found, terms.point()));
         }
+        found.note().ifPresent(notes::add);
         notes.addAll(owner.notes(listing, base, found.named()));
         notes.addAll(notes(catalog, listing, terms.point(), found.running()));
         long bytes = write(catalog, terms, base, target, progress);

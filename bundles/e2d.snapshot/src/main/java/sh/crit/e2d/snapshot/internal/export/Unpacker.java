@@ -151,6 +151,7 @@ public final class Unpacker {
     if (at != null && !point.replays()) {
       progress.accept("nothing was recorded between backup " + base.id() + " and that time");
     }
+    note(catalog, listing, point, at).ifPresent(progress);
     try {
       Report report =
           fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.DIRECTORY, progress);
@@ -189,7 +190,9 @@ public final class Unpacker {
     return new Snapshots.Target(
         base.isForeign() ? base.id() : point.id(),
         point.revision(),
-        Views.withProblem(view, warning(catalog, listing, point)));
+        Views.withProblem(view, warning(catalog, listing, point)),
+        "",
+        note(catalog, listing, point, at).orElse(""));
   }
 
   private void plan(Catalog catalog, Listing listing, Point point) {
@@ -205,6 +208,13 @@ public final class Unpacker {
     return at == null
         ? points.find(catalog, listing, id)
         : points.byTime(catalog, listing, clock.instant()).find(id, at, running());
+  }
+
+  private Optional<String> note(Catalog catalog, Listing listing, Point point, Instant at)
+      throws E2dException {
+    return at == null
+        ? Optional.empty()
+        : points.byTime(catalog, listing, clock.instant()).note(point, at);
   }
 
   private Optional<String> warning(Catalog catalog, Listing listing, Point point)

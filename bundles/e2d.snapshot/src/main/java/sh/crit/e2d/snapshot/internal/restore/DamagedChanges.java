@@ -6,6 +6,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -21,6 +22,7 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
   /** Reads the changes after a backup again, and fails if they are damaged. */
   public void verify(Catalog catalog, Entry base, Consumer<String> progress) throws E2dException {
     Optional<E2dException> damage = chains.reread(catalog, base).broken().filter(Chains::isBreak);
+    note(catalog, base);
     if (damage.isPresent()) {
       boolean newest = catalog.listing().newest().filter(e -> e.id().equals(base.id())).isPresent();
       throw newest ? replaced("a verification", damage.get(), progress) : damage.get();
@@ -44,12 +46,24 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
       return;
     }
     try (Catalog catalog = known.open()) {
-      Optional<Entry> newest = catalog.listing().newest().filter(e -> !e.isForeign());
+      Listing listing = catalog.listing();
+      Optional<Entry> newest = listing.newest().filter(e -> !e.isForeign());
       if (newest.isPresent()) {
         chains.reread(catalog, newest.get());
       }
+      listing.entries().stream()
+          .filter(entry -> chains.beforeDamage(entry).isPresent())
+          .forEach(entry -> note(catalog, entry));
     } catch (E2dException e) {
       failure.addSuppressed(e);
+    }
+  }
+
+  /** Writes what the last reading has found to the description, where every node sees it. */
+  private void note(Catalog catalog, Entry base) {
+    Optional<Entry.LastGood> end = chains.beforeDamage(base);
+    if (base.isDescribed() && !end.equals(base.damagedAfter())) {
+      catalog.recordDamage(base, entry -> entry.withDamageAfter(end));
     }
   }
 

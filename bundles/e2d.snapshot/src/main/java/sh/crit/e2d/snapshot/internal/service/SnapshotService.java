@@ -565,7 +565,8 @@ public final class SnapshotService implements Snapshots {
         tools.copier().latest().requireNotAtEnd(target, at);
       }
       String other = store.equals(known) ? "" : catalog.url();
-      return new Target(target.id(), target.revision(), warned(target.base()), other);
+      return new Target(
+          target.id(), target.revision(), warned(target.base()), other, target.note());
     }
   }
 
