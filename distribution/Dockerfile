@@ -7,6 +7,7 @@ ARG VERSION=1.0.0
 FROM debian:bookworm-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
 # All of Java SE, so that plugins can rely on it, and what e2d and its libraries use beyond it.
+# Graphics and translations are left out. If a plugin needs another module of the JDK, add it here.
 ARG JAVA_MODULES=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.random,jdk.security.auth,jdk.unsupported,jdk.zipfs
 # e2d's class archives extend that of the runtime. Debian keeps the trusted authorities outside of Java's modules.
 RUN jlink --add-modules "$JAVA_MODULES" --compress=2 --strip-debug --no-header-files --no-man-pages --output /opt/java \

@@ -1,6 +1,9 @@
 {{/*
 A release of Bitnami's chart is taken over in place; see docs/kubernetes/bitnami.md. Both charts keep etcd's data in the directory "data" of
 the claim "data", so no file is moved.
+
+From version 11 on, each upgrade to Bitnami's chart runs a job that removes all members beyond its replicaCount. Neither the move to this
+chart nor a rollback runs it.
 */}}
 
 {{/* Members of both charts must accept each other's tokens. */}}

@@ -1,4 +1,5 @@
 {{- /* This file renders nothing. It refuses values that the schema cannot judge, and names all of them at once. */ -}}
+{{- /* It does not check whether etcd knows a flag, a store answers, or the named secrets, claims and files exist. */ -}}
 {{- $v := .Values -}}
 {{- $config := $v.config | default dict -}}
 {{- $problems := list -}}

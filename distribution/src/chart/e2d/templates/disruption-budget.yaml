@@ -1,3 +1,5 @@
+{{- /* The budget notices a restart or a defragmentation only when the readiness probe has failed, after some seconds. */ -}}
+{{- /* A pod whose e2d gets too little processor time can be unready for some seconds although the cluster serves. */ -}}
 {{- if not (include "e2d.companion" .) -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

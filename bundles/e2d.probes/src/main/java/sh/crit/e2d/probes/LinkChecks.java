@@ -25,6 +25,10 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * <p>The shortest of five round trips is a warning from half of the heartbeat interval on, and a
  * failure above a tenth of the election timeout.
  *
+ * <p>Behind a TCP proxy, such as the sidecar of a service mesh, ports, round trips and packets are
+ * checked only as far as the proxy. Behind a proxy or NAT, a warning about a rejected client has
+ * the address of the proxy.
+ *
  * @param node the name of this node
  * @param other the name of the other one; empty if it is not known
  * @param ports the other's ports, at least one

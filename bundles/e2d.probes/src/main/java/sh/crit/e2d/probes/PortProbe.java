@@ -21,6 +21,9 @@ import sh.crit.e2d.api.model.Vitals.Port;
  * expensive. So the probe delays the last packet of TCP's own handshake and resets the connection
  * instead. Only the two kernels take part, and a busy or hung program is reached like any other.
  *
+ * <p>Without Linux's TCP_QUICKACK, etcd may log each probe, so the node then probes only every five
+ * minutes.
+ *
  * <p>Connections are not kept open between probes, because they would pass a firewall that blocks
  * new ones.
  *

@@ -23,6 +23,8 @@ import sh.crit.e2d.common.text.HumanText;
  *
  * <p>A repair is what the room is kept for, so it leaves only enough for the log.
  *
+ * <p>The rule assumes the kubelet's default thresholds, and does not count inodes.
+ *
  * @param directory need not exist
  * @param database the size of etcd's database, or 0 if it is unknown
  */

@@ -17,6 +17,8 @@ import sh.crit.e2d.spi.notice.WarningSource;
 /**
  * Makes a bundle on the leader's node when the newest one in the store is an interval old, whoever
  * made that. One thread calls {@link #tick}; any reads the warnings.
+ *
+ * <p>A fenced cluster makes no bundle.
  */
 final class BundleSchedule implements WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(BundleSchedule.class);

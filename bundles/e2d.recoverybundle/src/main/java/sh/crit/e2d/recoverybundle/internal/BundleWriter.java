@@ -24,6 +24,9 @@ import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
 /**
  * The content of a bundle that is to be written.
  *
+ * <p>A bundle of backups that are not encrypted reveals their compressed size, because it is not
+ * padded. Its keys and configuration are never compressed.
+ *
  * @param small all entries but the description and the backup, by name
  * @param store a directory with the backup and its changes
  */

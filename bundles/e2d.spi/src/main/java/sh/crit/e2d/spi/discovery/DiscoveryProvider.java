@@ -30,6 +30,9 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * an empty or partial answer for a failure; a failure may carry a {@link PartialAnswer}. Messages
  * contain no secrets. <b>Cancellation.</b> Must end by the deadline and when interrupted. After an
  * interrupt, it sets the flag again and throws CANCELLED.
+ *
+ * <p>The providers for clouds leave out machines that are stopped, suspended or shelved, even if
+ * they hold a member's data.
  */
 @ConsumerType
 public interface DiscoveryProvider {

@@ -3,7 +3,12 @@ package sh.crit.e2d.spi.order;
 import java.util.Optional;
 import sh.crit.e2d.common.text.HumanText;
 
-/** What a plan says about a backup whose file does not fit this node's quota. */
+/**
+ * What a plan says about a backup whose file does not fit this node's quota.
+ *
+ * <p>The changes after the backup are not counted, because what they add is known only once they
+ * are applied.
+ */
 public final class OversizedBackup {
 
   private OversizedBackup() {}

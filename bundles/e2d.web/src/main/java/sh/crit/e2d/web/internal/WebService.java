@@ -29,7 +29,11 @@ import sh.crit.e2d.web.internal.alert.Webhook;
 import sh.crit.e2d.web.internal.monitor.Monitor;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** The monitor and its servers, as one configuration asks for them. Any thread. */
+/**
+ * The monitor and its servers, as one configuration asks for them. Any thread.
+ *
+ * <p>If port 7979 is taken, the page is served on a free port, which {@code e2d page} prints.
+ */
 final class WebService implements Monitoring, AutoCloseable {
   private static final Duration RETRY = Duration.ofSeconds(5);
   private static final Duration CACHED = Duration.ofSeconds(1);

@@ -25,6 +25,10 @@ import sh.crit.e2d.common.text.HumanText;
  * while a node waits to join. Nobody can join while the quorum rests on a hung member. Several hung
  * members are restarted one after the other.
  *
+ * <p>An etcd that has closed its client port is not restarted, nor is one that hung before its
+ * start was complete and still answers its peers. If etcd had reached its limit of open files
+ * before e2d started, a hang is found only while clients write, and too late for short leases.
+ *
  * <p>The restart of a large database takes minutes, in which nobody would be served. An etcd on a
  * stalled disk is not killed, because it could not start again, and Raft elects another leader
  * anyway.

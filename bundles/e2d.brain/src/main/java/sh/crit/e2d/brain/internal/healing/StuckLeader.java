@@ -21,6 +21,8 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
  * (situation 23). Such a leader renews no lease, and revokes each one when its time is up. So this
  * cannot wait until the cause is known, or until gossip has told a successor.
  *
+ * <p>Leases of 15 seconds outlast the hand-over if they are renewed through another member.
+ *
  * <p>With passwords, etcd looks the caller up in that database, so it cannot be asked and is
  * suspended instead. Killing it would also end a defragmentation that makes progress.
  */

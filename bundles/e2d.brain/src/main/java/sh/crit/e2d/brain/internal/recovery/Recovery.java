@@ -45,6 +45,8 @@ import sh.crit.e2d.common.text.WaitingState;
  * <p>A node that restarts forgets its promises. But each ballot names the instance that proposed
  * it, so an old promise does not count for a new ballot. After a change of addresses it remembers
  * to whom it has promised, see {@link #awaitCandidate}.
+ *
+ * <p>The freshest data is taken whatever the comparisons of the members have said.
  */
 public final class Recovery {
   private static final List<ErrorCode> OUT_OF_REACH =

@@ -32,6 +32,9 @@ import sh.crit.e2d.spi.http.Tokens;
 /**
  * Tokens of Microsoft Entra ID: for the application that the environment names, with its secret,
  * certificate or federated token, or else for the managed identity.
+ *
+ * <p>While Azure updates its metadata service, a request for the token of a managed identity waits
+ * for up to two minutes.
  */
 final class AzureIdentity {
   private static final Gson GSON = new Gson();

@@ -37,6 +37,10 @@ import sh.crit.e2d.spi.storage.Upload;
 /**
  * A folder in a container of Swift. The version of an object is its ETag. Replicas may lag, so each
  * request asks for the newest one; lists may lag all the same, so no condition depends on them.
+ *
+ * <p>Swift ignores the condition of a write for an existing object, and Ceph's Swift API ignores
+ * all. Ceph also denies that a large object exists if its first segment is lost. A restore then
+ * takes the published copy, which has segments of its own, or says that the newest backup is gone.
  */
 final class SwiftStore extends HttpStore {
   static final String OPERATION = "storage.swift";

@@ -14,7 +14,11 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
 
-/** Keeps a companion's cluster in a file, for its next start. One thread at a time may use it. */
+/**
+ * Keeps a companion's cluster in a file, for its next start. One thread at a time may use it.
+ *
+ * <p>It lies in the data directory, so a new pod of the chart knows only the configured endpoints.
+ */
 final class ClusterMemory {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);

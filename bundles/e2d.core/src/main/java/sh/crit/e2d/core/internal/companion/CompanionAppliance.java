@@ -47,6 +47,9 @@ import sh.crit.e2d.spi.order.Undeletions;
 /**
  * The appliance of a companion. It asks a cluster that somebody else runs how it is, and has no way
  * to act on it. Its only order is {@code undelete}. Any thread may call.
+ *
+ * <p>It sees only what etcd tells its clients: members that are silent, far behind or cut off,
+ * alarms and the quota.
  */
 public final class CompanionAppliance implements Appliance {
 

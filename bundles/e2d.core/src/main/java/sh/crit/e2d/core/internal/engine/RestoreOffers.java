@@ -18,6 +18,12 @@ import sh.crit.e2d.spi.etcd.EtcdStandby;
  * Checks the orders to restore that other nodes tell of. Such an order stops this node's etcd, and
  * on gossip that is not secured anybody can tell of one. There it counts only while the cluster's
  * lock is held for it, which takes the right to write to etcd.
+ *
+ * <p>Without a caKey, a node accepts only the orders restore, follow and defrag --all from other
+ * nodes, and a stranger can still interfere with a real one. A cluster with an alarm cannot record
+ * the order. With TLS, it is then refused. Without TLS, or in a fenced cluster, the nodes obey it
+ * unchecked. A node that restarts in the meantime may be unable to check the order, which is then
+ * withdrawn after a minute.
  */
 public final class RestoreOffers {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreOffers.class);

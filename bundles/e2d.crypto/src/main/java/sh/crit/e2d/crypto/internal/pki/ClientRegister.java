@@ -38,6 +38,9 @@ import sh.crit.e2d.spi.etcd.EtcdKeys;
  *
  * <p>A renewed certificate replaces the former one in the list, whereas one that is issued under
  * the same name is listed beside it. Other nodes learn of a change within a minute.
+ *
+ * <p>While etcd takes no writes, as on a standby, a change of the list stays on the node where it
+ * was made. A certificate of tls.clients is listed only on its own node.
  */
 final class ClientRegister implements ClientCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClientRegister.class);

@@ -26,6 +26,8 @@ import sh.crit.e2d.common.files.Permissions;
  *
  * <p>Keys, further certificates and comments in a PEM file stay, and DER stays DER. Other forms,
  * such as UTF-16, become plain PEM.
+ *
+ * <p>A file with several hard links is refused.
  */
 final class RenewedFile {
   private static final String OWNERS = "unix:uid,gid";

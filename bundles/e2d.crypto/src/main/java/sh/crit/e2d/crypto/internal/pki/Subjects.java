@@ -9,7 +9,11 @@ import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 
-/** Whom certificates name. */
+/**
+ * Whom certificates name.
+ *
+ * <p>A name has up to 64 letters, digits and the characters {@code _ . : @ + -}.
+ */
 final class Subjects {
   private static final int MAX_NAME_LENGTH = 64;
 

@@ -4,6 +4,10 @@ package sh.crit.e2d.crypto.internal.seal;
  * The padding of version 3. The plaintext of each chunk begins with the number of its bytes that
  * are content, and zeros fill the rest.
  *
+ * <p>With snapshot.compressEncrypted, a patient writer can fill an object up to the edge between
+ * two padded sizes, and then learns one answer from each object. Everybody who sees the store also
+ * learns roughly how well the data compresses.
+ *
  * <p>It has its own version of the format, so that an earlier e2d takes such an object for a newer
  * one, and not for a damaged one.
  */

@@ -15,6 +15,11 @@ import sh.crit.e2d.spi.etcd.EtcdStandby;
 /**
  * The calls that change no key, lease or user. Those for members and their upkeep are among them,
  * because the other nodes need them. A call that a later etcd adds is refused.
+ *
+ * <p>So every client may defragment, move the leader, take a snapshot, and list or disarm alarms
+ * other than a fence, as far as etcd's roles allow. Changes of members and downgrades need a
+ * certificate that is also valid for servers and names a host. Without TLS the header User-Agent
+ * decides instead, which prevents accidents with etcdctl and kubeadm, but stops no attacker.
  */
 public final class AllowedCalls {
 

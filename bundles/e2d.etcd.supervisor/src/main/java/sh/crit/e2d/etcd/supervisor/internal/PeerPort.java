@@ -14,6 +14,9 @@ import sh.crit.e2d.client.tls.PemFile;
  *
  * <p>etcd admits every certificate of the authority there, unless it names other addresses than the
  * caller's, or a flag asks for a certain name.
+ *
+ * <p>Certificates of clients can open it if the authority has name constraints, or if etcd.flags
+ * turn etcd's check of addresses off. The status warns of both.
  */
 final class PeerPort {
   private static final Pattern ONLY_MEMBERS =

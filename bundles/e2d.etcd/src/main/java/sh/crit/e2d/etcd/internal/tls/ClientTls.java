@@ -23,6 +23,9 @@ import javax.net.ssl.SSLSocket;
 /**
  * TLS for clients, with the checks that etcd would make.
  *
+ * <p>Clients need at least TLS 1.2. A node whose clock is behind accepts certificates that have
+ * expired.
+ *
  * @param pem the CA of the clients, and the certificate of the port
  * @param flags etcd's further flags, {@code --name=value}
  */

@@ -23,6 +23,9 @@ import sh.crit.e2d.spi.snapshot.StoredHistory;
  * The records that a companion answers from. These are in the file of a member while that keeps up
  * with the cluster, and otherwise in a copy of the last backup and the changes after it. One thread
  * takes the turns, and any may read.
+ *
+ * <p>That copy lies in the companion's data directory. Leases and old revisions are then counted
+ * from its backup.
  */
 final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 

@@ -32,6 +32,11 @@ import sh.crit.e2d.spi.etcd.KeyRecord;
 /**
  * Gives the detector each record of the member once, including those that were written while e2d
  * did not run, and offers what it finds.
+ *
+ * <p>It misses deletions that etcd compacts before they are read, and those from before the node
+ * joined. If it has missed only the beginning of a deletion, its command does not cover those keys,
+ * but that of another node may. A standby sends no alerts about deletions. After a restore, earlier
+ * deletions stay in the list without their commands.
  */
 @Component(
     service = {MassDeletions.class, RecordListener.class},

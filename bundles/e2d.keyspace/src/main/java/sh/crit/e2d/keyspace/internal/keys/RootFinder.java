@@ -18,6 +18,10 @@ import sh.crit.e2d.spi.etcd.DatabaseRecords;
  * <p>A readable object has its name and namespace, so the rest of its key is certain. Of an
  * encrypted one, only a well-known resource in the key tells where the prefix ends. That may
  * mislead within another root, where a namespace or a custom resource can have such a name.
+ *
+ * <p>If several API servers share the cluster, --namespace and --resource mean /registry/, and
+ * another root has to be named with --prefix. Mass deletions name namespaces and resources only
+ * below /registry/, and prefixes elsewhere.
  */
 public final class RootFinder {
   private static final int MAX_ROOTS = 1000;

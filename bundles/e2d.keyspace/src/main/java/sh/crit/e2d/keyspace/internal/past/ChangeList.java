@@ -21,7 +21,12 @@ import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.spi.etcd.Bytes;
 
-/** Counts all changes of an answer, and keeps as many as the heap can spare. */
+/**
+ * Counts all changes of an answer, and keeps as many as the heap can spare.
+ *
+ * <p>That is at most 5,000 changes and 1 MiB of keys and values. The text cuts a value after 65,536
+ * characters, whereas JSON has whole values.
+ */
 final class ChangeList {
   private static final int MAX_ROWS = 5000;
   private static final long MAX_BYTES = 1 << 20;

@@ -15,6 +15,9 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
 /**
  * Passes on the changes between two revisions, once. Each stretch comes from the cheapest source
  * that has it: the member's file, the recorded changes, or etcd's history within the next backup.
+ *
+ * <p>To fill gaps it unpacks the newest backup that it needs, and older ones up to a total of 2
+ * GiB. The rest is reported as a gap, which an earlier --to reaches.
  */
 final class ChangeWalk {
   /** Beyond the newest backup that is needed, older ones are only unpacked within this total. */

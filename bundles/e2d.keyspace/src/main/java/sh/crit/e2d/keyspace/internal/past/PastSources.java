@@ -31,6 +31,11 @@ import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
  * <p>If etcd has compacted changes that are still on their way to the store, a reading waits up to
  * 12 seconds for them. If the store cannot be opened, the member's file answers alone, and a note
  * says so.
+ *
+ * <p>The history from before a restore appears once the restored cluster has made a backup. It is
+ * left out if its revisions were used again, and so is a cluster that only shares the store. A
+ * standby reads its primary's store, and shows the primary's revisions. After a takeover it reads
+ * only its own file and store.
  */
 final class PastSources implements AutoCloseable {
   private final Node node;

@@ -20,6 +20,8 @@ import sh.crit.e2d.common.files.ScratchFile;
  *
  * <p>Only its owner can read it. It is emptied when the command ends, or at the next start if the
  * node was killed.
+ *
+ * <p>A reading fails rather than take the last 256 MiB of the disk.
  */
 record ScratchDirectory(Path path, FreeSpace space) {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);

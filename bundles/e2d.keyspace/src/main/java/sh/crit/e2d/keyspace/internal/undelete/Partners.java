@@ -19,6 +19,11 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 /**
  * Adds the absent volumes of selected claims to a state, and the absent claims of selected volumes.
  * Kubernetes erases a volume that returns alone, and a claim is of no use without its volume.
+ *
+ * <p>If volumes or claims were deleted directly in etcd, and the claim's owner has an owner itself,
+ * the volume needs a second run, and the plan says so. That run needs --at, once the garbage
+ * collector has left the claim alone for a minute. An encrypted volume returns only with a readable
+ * claim that names it, or with all keys of its API server.
  */
 final class Partners {
   /** How long before the selected keys their partners may have been deleted. */

@@ -24,6 +24,10 @@ import sh.crit.e2d.spi.etcd.Bytes;
  * limit or a Job's time to live, also through an autoscaler; take back the spec of a CRD with newer
  * objects, or of a controller whose pods or operator own claims; or take back a Service's type
  * LoadBalancer, a pod's node, or the removal of a NoExecute taint.
+ *
+ * <p>Encrypted objects cannot be read, so the worst is assumed. No UID changes beside a newer
+ * encrypted object, which might depend on it. It is not known whether an encrypted namespace is
+ * terminating, or whether the owner of a former Secret is gone.
  */
 final class Replacements {
   /** The plan names each of them. */

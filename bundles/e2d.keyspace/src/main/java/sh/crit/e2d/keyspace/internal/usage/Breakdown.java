@@ -4,7 +4,14 @@ import java.util.function.ToLongFunction;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.spi.etcd.KeyRecord;
 
-/** Sums up the records with one prefix: in all, by part, and by namespace of Kubernetes. */
+/**
+ * Sums up the records with one prefix: in all, by part, and by namespace of Kubernetes.
+ *
+ * <p>An answer shows the 50 largest parts, and the others as one sum. Names are cut 512 bytes after
+ * the prefix. Among more than 10,000 parts, one with less than about 0.02 % of the total may be
+ * missing, and its rates may be too low. The same holds for the busiest keys, but not for the
+ * totals and the largest keys.
+ */
 final class Breakdown {
   /** This holds about 10,000 groups. */
   static final long TABLE_BYTES = 2 << 20;

@@ -14,6 +14,9 @@ import sh.crit.e2d.spi.etcd.KeyRecord;
  * <p>It remembers a hash of 64 bits of each key that has been changed or deleted. The hashes are
  * divided into shards. If they outgrow their memory, shards are given up, and a further pass goes
  * on with each where it was left.
+ *
+ * <p>If etcd compacts during a count, the keys that were changed meanwhile may be missing from it.
+ * A value larger than a sixth of the heap ends the count with an error.
  */
 final class LiveScan {
   private static final int SHARD_BITS = 8;

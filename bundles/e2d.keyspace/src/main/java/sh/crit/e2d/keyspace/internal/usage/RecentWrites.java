@@ -12,7 +12,12 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 
-/** What was written to one prefix of late. It adds the rates to a count. */
+/**
+ * What was written to one prefix of late. It adds the rates to a count.
+ *
+ * <p>Rates are up to 5 seconds old, and reach back no further than the start of e2d and the last
+ * compaction. A member that catches up shows the pace at which it does so.
+ */
 final class RecentWrites {
   private static final int SHOWN = 10;
 

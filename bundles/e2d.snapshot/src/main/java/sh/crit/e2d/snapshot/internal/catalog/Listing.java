@@ -75,7 +75,8 @@ public record Listing(
 
   /**
    * Returns the last backup that tells which etcd the present cluster ran. One from a member's
-   * files has only the cluster's version, such as 3.5.0, which lags behind.
+   * files has only the cluster's version, such as 3.5.0, which lags behind. So a cluster that is
+   * lost in the middle of an upgrade returns in the version of the member that was backed up last.
    */
   public Optional<Entry> lastOfRunningEtcd() {
     return newest()

@@ -29,6 +29,9 @@ import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
  * nor testing it removes the mark. The newest good backup is published again, and the next leader's
  * node makes a backup at once, or the other nodes do after 30 seconds. A known difference begins no
  * timeline.
+ *
+ * <p>Until that backup, a total loss would lose the writes that only the marked backups and their
+ * changes hold. With auto, those can be the writes of a day.
  */
 public final class PendingMarks {
   private static final Logger LOG = LoggerFactory.getLogger(PendingMarks.class);

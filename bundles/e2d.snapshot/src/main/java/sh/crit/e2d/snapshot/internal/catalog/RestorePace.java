@@ -19,6 +19,9 @@ import sh.crit.e2d.spi.storage.Condition;
  * because retention may delete the tested backup within an hour. The components are the fields of
  * its JSON.
  *
+ * <p>It is the pace of one node. A restore takes longer if the nodes share a disk or a link to the
+ * store, or get the database from each other. A test with few changes says little about many.
+ *
  * @param time when the test ended, ISO-8601 in UTC
  * @param changesMillis for reading and applying the changes
  * @param startMillis for making the data directory and starting etcd

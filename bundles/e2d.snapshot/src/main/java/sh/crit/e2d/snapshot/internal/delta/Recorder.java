@@ -31,6 +31,9 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
  * backup. A node that is stopped cleanly first stores what it has recorded. Each new chunk is read
  * back before it counts as stored, and the chunks after the newest backup are checked by the
  * listing every minute while keys are written, and otherwise at least every 15 minutes.
+ *
+ * <p>If a chunk is damaged or lost, a full backup is made and the status warns for a day. The time
+ * between that chunk and the new backup may no longer be restorable.
  */
 public final class Recorder {
   private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);

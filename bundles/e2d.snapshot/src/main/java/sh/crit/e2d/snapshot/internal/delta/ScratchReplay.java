@@ -11,6 +11,10 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
 /**
  * Replays changes in a scratch etcd, for a database that cannot be written directly. That takes
  * about a millisecond for each revision, and leases can run out meanwhile.
+ *
+ * <p>That is the case if the database has an unknown format, or a value of more than 11 MiB. If the
+ * changes have used more than 1,000 leases, those without keys are left out, unless they are known
+ * to be alive.
  */
 public record ScratchReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
   private static final Duration DEADLINE = EtcdRestore.Scratch.NO_DEADLINE;

@@ -44,7 +44,11 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Copies a backup and the changes after it to another store with its own catalog. */
+/**
+ * Copies a backup and the changes after it to another store with its own catalog.
+ *
+ * <p>It needs the key with which an encrypted backup was made.
+ */
 public record Copier(
     Stores stores,
     BackupReader reader,

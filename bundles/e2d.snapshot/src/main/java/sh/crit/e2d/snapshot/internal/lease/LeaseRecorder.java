@@ -25,6 +25,10 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads
  * only news. Safe for several threads.
  *
+ * <p>It looks every second at up to 50 short or renewed leases, and otherwise every 10 seconds. A
+ * lock that changes hands after the last look can return to its former holder. The locks and
+ * elections of etcd are recognised if etcd chose the ID of their lease and a look saw them.
+ *
  * <p>The record lies beside the chunks, so that earlier versions still read those. The remaining
  * time is not written into a restored lease, because without etcd's checkpoints the lease would
  * stay that short after each renewal.

@@ -28,6 +28,9 @@ import sh.crit.e2d.spi.vitals.DataComparison;
  * and commands and the log say that it may hold wrong data. The first backup of a cluster does not
  * wait. While its member differs, a node makes no backups and records no changes.
  *
+ * <p>A backup waits 4 minutes for the comparison. That reads the member's database, not the stored
+ * backup, so it misses a damaged value that was overwritten and compacted during the upload.
+ *
  * @param comparison empty while no bundle compares
  * @param background runs work that no backup waits for
  */

@@ -25,6 +25,9 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * copied to the history.
  *
  * <p>One thread at a time.
+ *
+ * <p>A directory and Azure cannot copy an object atomically, so there the node writes each backup
+ * twice.
  */
 final class Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);

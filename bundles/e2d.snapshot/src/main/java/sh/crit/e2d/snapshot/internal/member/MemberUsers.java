@@ -10,6 +10,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 /**
  * Reads the version of the member's users and roles from its file, which is a moment behind what
  * clients were told. A companion asks the cluster first. Safe for several threads.
+ *
+ * <p>That question changes no data, but adds about 12 entries a minute to etcd's log. With etcd
+ * 3.4, and in the last seconds before the cluster is lost, only the file in companion.etcdDataDir
+ * tells of a change.
  */
 public record MemberUsers(OwnMember member, Path database) {
   private static final Logger LOG = LoggerFactory.getLogger(MemberUsers.class);

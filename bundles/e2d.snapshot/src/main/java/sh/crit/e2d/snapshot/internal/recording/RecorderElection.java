@@ -30,6 +30,10 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * before Kubernetes has etcd compact those changes.
  *
  * <p>Safe for several threads.
+ *
+ * <p>When the recorder is lost or cut off, another companion goes on within about 45 seconds.
+ * Companions do not hear each other, so the recorder sends the alerts. The others repeat one that
+ * lasts for 10 minutes, and all send it if none can record.
  */
 public final class RecorderElection implements AutoCloseable {
 

@@ -34,6 +34,10 @@ import sh.crit.e2d.spi.snapshot.RestoreMeter;
  * have the same count and hash as the member's at that revision, unless either was compacted since.
  * Then the changes after it are replayed, as in a restore. All files are deleted afterwards.
  *
+ * <p>Only the revision is compared after changes were replayed. Of a member with more than 32 MiB,
+ * only the revision and the SHA-256 of the database are compared, because etcd applies no writes
+ * while it computes its hash.
+ *
  * @param directory for the scratch files of this object alone; created when needed
  */
 public record RestoreTester(

@@ -27,6 +27,9 @@ import sh.crit.e2d.spi.notice.Loop;
  * The backups that are not deleted, because some process reads them or is about to restore them.
  * The others learn of it by a {@link HoldMark}. If the store takes none, the work goes on, and only
  * this process knows. Any thread.
+ *
+ * <p>So a node can delete a backup that another process is reading if that process cannot write to
+ * the store, or if their clocks differ by more than 25 minutes. The reading then fails.
  */
 public final class BackupsInUse {
   private static final Logger LOG = LoggerFactory.getLogger(BackupsInUse.class);

@@ -16,6 +16,9 @@ import sh.crit.e2d.snapshot.internal.store.StoreTurns;
  * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while
  * it makes progress, so that a hanging store does not block all later backups and the orders that
  * begin with one. In the end such work is given up.
+ *
+ * <p>A backup is interrupted after 20 minutes without progress, but a wait for a file system cannot
+ * be interrupted.
  */
 final class BackupLock {
   /** The longest time without progress. */

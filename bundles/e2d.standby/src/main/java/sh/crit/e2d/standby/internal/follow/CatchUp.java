@@ -22,6 +22,11 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * <p>There is no restore after an unplanned takeover was confirmed, or while a member is missing or
  * paused, or a node has no room. A planned takeover that still waits for the standby ends without a
  * change when the members stop.
+ *
+ * <p>A standby restores itself at most once an hour, and only while it hears its primary, because
+ * it must stay ready to take over. If the primary is lost but its store is safe, {@code e2d follow}
+ * does the same restore. If the store is lost during a restore, the standby waits for it, and its
+ * former data is still in {@code DATADIR/e2d/aside}.
  */
 public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

@@ -26,6 +26,11 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
  * while no e2d ran, it does so at most once in 10 minutes. Each lease gets a lifetime of at least
  * 10 seconds, so that a busy standby can renew it in time. This minimum grows by a second for every
  * 500 leases and for every 128 MiB of the database, up to a minute.
+ *
+ * <p>Under load, several consecutive changes are applied in one revision. Watches still see them in
+ * order, but revisions and etcd's hashes differ from the primary's. Two new keys with leases never
+ * share a revision, because locks depend on their order, and neither do two changes of the same
+ * key.
  */
 public final class ChangeApplier {
 

@@ -17,7 +17,12 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
-/** How far a standby is behind, and why, from what its node has last read. Any thread. */
+/**
+ * How far a standby is behind, and why, from what its node has last read. Any thread.
+ *
+ * <p>Until the node has seen a heartbeat change after its start, a wrong clock gives a wrong lag.
+ * Otherwise the clocks of the two regions need not agree.
+ */
 public final class StandbyLag {
 
   private static final Duration TOO_FAR = Duration.ofMinutes(1);

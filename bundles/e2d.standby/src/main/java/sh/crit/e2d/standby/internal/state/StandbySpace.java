@@ -16,6 +16,9 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
  * changes, so it makes its own: whenever the changes have taken an eighth of the room, it drops the
  * history before the previous time. Near the quota it drops all history. One thread at a time.
  *
+ * <p>That is the case from three quarters of the quota on. A client that reads or watches from a
+ * dropped revision is told that it is compacted.
+ *
  * <p>Repeating the primary's compactions would not help a standby with a smaller quota.
  */
 public final class StandbySpace {

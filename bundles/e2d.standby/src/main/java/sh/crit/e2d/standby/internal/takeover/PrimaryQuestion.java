@@ -18,6 +18,9 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
 /**
  * Asks a primary through its store whether it lives. The standby says anew in the record that it
  * exists, and each node of the primary answers that with a heartbeat.
+ *
+ * <p>A primary that is cut off from its store, or on which no e2d runs, counts as lost, even though
+ * it may still be accepting writes.
  */
 public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 

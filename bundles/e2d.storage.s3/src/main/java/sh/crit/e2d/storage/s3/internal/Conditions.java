@@ -14,6 +14,8 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
  * Makes an object visible under a condition. The store is asked to check it. It is also checked
  * right before and after, because some servers ignore conditions. With those, another writer can be
  * missed between two requests.
+ *
+ * <p>Ceph 16 ignores them for copies and for uploads in parts.
  */
 final class Conditions {
   private static final Logger LOG = LoggerFactory.getLogger(Conditions.class);

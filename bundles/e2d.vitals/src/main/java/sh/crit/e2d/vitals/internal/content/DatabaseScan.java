@@ -25,6 +25,9 @@ import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
  * single records remain, and the {@link Witnesses} are asked for their keys. All nodes read a slice
  * at about the same time, so a compaction delays only the slices that it is working on.
  *
+ * <p>It leaves out users, roles, the durations of leases, and values larger than a sixth of the
+ * heap.
+ *
  * <p>Digests only find candidates, and the etcds confirm them, so a file that changes during the
  * reading evicts nobody.
  */

@@ -10,6 +10,9 @@ import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
  * The versions of a difference without a majority, until each has gained one or was given up. They
  * outlast the finding, because a member may stop answering long before it is removed. One thread
  * changes it, and any may read it.
+ *
+ * <p>They are kept only in memory. If all nodes restart, and a member leaves before they have
+ * compared it again, its backups are not marked.
  */
 final class Dispute {
   private final Set<List<Contradiction>> versions = new CopyOnWriteArraySet<>();

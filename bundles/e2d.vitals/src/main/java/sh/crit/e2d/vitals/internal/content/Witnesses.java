@@ -23,6 +23,9 @@ import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
  * has one right answer, and a member that lags or has compacted that revision refuses it. So
  * neither those nor a forged message can make a sound member look different.
  *
+ * <p>Without a caKey, nodes do not tell each other the names of keys. A member that lacks a whole
+ * key then finds that out itself only if its database has at most 32 MiB.
+ *
  * @param own the status of this node's member
  * @param ownUrl where this node reaches it
  */

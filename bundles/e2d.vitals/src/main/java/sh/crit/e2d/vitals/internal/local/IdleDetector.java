@@ -19,6 +19,8 @@ import sh.crit.e2d.common.process.ProcessWork;
  * <p>An etcd in a deadlock still takes requests, votes and syncs its log, so none of that is work.
  * Work changes the files of the database, reads from the disk, keeps one thread busy for long, or
  * needs more of a processor than the traffic explains. One thread; may block with the disk.
+ *
+ * <p>An etcd that computes with more than half a core counts as working.
  */
 final class IdleDetector {
   private static final long BUSY_PERCENT = 50;

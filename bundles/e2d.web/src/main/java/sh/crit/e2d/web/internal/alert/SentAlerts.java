@@ -17,6 +17,9 @@ import sh.crit.e2d.common.json.Gsons;
 /**
  * The last alert of each topic, whichever node sent it. Kept in a file, so a restart repeats none.
  * Any thread.
+ *
+ * <p>When all nodes lose their data, they forget these alerts, and so never report them as
+ * resolved.
  */
 public final class SentAlerts {
   private static final Logger LOG = LoggerFactory.getLogger(SentAlerts.class);

@@ -8,6 +8,8 @@ import sh.crit.e2d.web.internal.history.ClientLoad;
 /**
  * Computes reads, slow requests and watchers from metrics that etcd 3.4 to 3.7 have in common. One
  * thread at a time.
+ *
+ * <p>In a cluster without writes, a burst of reads may appear on the page up to 10 minutes later.
  */
 final class LoadMeter {
   /** etcd_mvcc_range_total would also count each comparison of a transaction. */

@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The open pages. All get the same text, which is made once. Any thread. */
+/**
+ * The open pages. All get the same text, which is made once. Any thread.
+ *
+ * <p>A node serves up to 64 of them.
+ */
 public final class Viewers {
   /** Each has a thread of the server. */
   public static final int MAX = 64;

@@ -20,6 +20,9 @@ import sh.crit.e2d.spi.etcd.KnownLeases;
  *
  * <p>The end of a lease is not recorded, so leases stay without their keys. They do so in a replay
  * by an earlier e2d too, and all founders of a cluster need the same leases.
+ *
+ * <p>If the changes have used more than 100,000 leases, those without keys are left out, unless
+ * they are known to be alive.
  */
 final class LeaseIndex {
   /**
