@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
+import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 
 class LeaderBackupsTest {
   @TempDir Path dir;
@@ -19,7 +21,8 @@ class LeaderBackupsTest {
     Bench bench = new Bench(dir);
     bench.interval = Duration.ofDays(1);
     SnapshotService service = bench.node().service();
-    LeaderBackups leader = new LeaderBackups(bench.settings(), service, null, Optional.empty());
+    OwnMember member = new OwnMember(bench.etcd, bench.etcd, FakeEtcd.ENDPOINT, () -> "n1");
+    LeaderBackups leader = new LeaderBackups(bench.settings(), service, member, Optional.empty());
     bench.etcd.duringSnapshot =
         () -> {
           bench.etcd.duringSnapshot = () -> {};
