@@ -2,7 +2,9 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -18,13 +20,18 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.spi.storage.Store;
 
-/** Finds the state that a cluster had at a time. */
+/** Finds the state that a cluster had at a time. One thread at a time. */
 public final class TimedPoints {
   private final Points points;
   private final ChunkStore chunks;
   private final Catalog catalog;
   private final Listing listing;
   private final WrongTimes times;
+
+  /**
+   * The times of the revisions around the last one that was found, which need no second reading.
+   */
+  private final Map<Long, Instant> around = new HashMap<>();
 
   TimedPoints(Points points, ChunkStore chunks, Catalog catalog, WrongTimes times) {
     this.points = points;
@@ -45,6 +52,7 @@ public final class TimedPoints {
     if (PointId.parse(id).revision().isPresent()) {
       throw Points.badUsage(id, "both a revision and a time are given; give only one");
     }
+    around.clear();
     Point found = id.isEmpty() ? at(time, running) : at(catalog.find(listing, id), time);
     if (isFollowedByWrongTime(found)) {
       throw Points.missing(
@@ -58,6 +66,9 @@ public final class TimedPoints {
 
   /** Returns when the last revision of a state was written, which takes the reading of a chunk. */
   public Optional<Instant> written(Point state) throws E2dException {
+    if (around.containsKey(state.revision())) {
+      return Optional.of(around.get(state.revision()));
+    }
     AtomicReference<Instant> found = new AtomicReference<>();
     for (Chunk chunk : state.chain().chunks()) {
       if (chunk.head().from() <= state.revision() && state.revision() < chunk.head().to()) {
@@ -178,6 +189,7 @@ public final class TimedPoints {
     long revision = base.origin().revision();
     for (Chunk chunk : chain.chunks()) {
       if (chunk.head().first().isAfter(time)) {
+        around.put(revision + 1, chunk.head().first());
         return new Point(chain, revision, false);
       }
       if (chunk.head().last().isAfter(time)) {
@@ -194,7 +206,15 @@ public final class TimedPoints {
     chunks.read(
         store,
         chunk.object(),
-        revision -> found[0] = revision.observed().isAfter(time) ? found[0] : revision.number());
+        revision -> {
+          if (!revision.observed().isAfter(time)) {
+            around.clear();
+            found[0] = revision.number();
+          }
+          if (revision.number() <= found[0] + 1) {
+            around.put(revision.number(), revision.observed());
+          }
+        });
     return found[0];
   }
 

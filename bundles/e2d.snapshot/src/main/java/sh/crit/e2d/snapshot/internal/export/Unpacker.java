@@ -31,6 +31,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
@@ -103,7 +104,9 @@ public final class Unpacker {
       deleteLeftovers(target);
       RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
       try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
-        Point point = points.copies().keeping(() -> point(catalog, listing, id, at));
+        NotedPoint found = points.copies().keeping(() -> point(catalog, listing, id, at));
+        Point point = found.point();
+        found.note().ifPresent(progress);
         hold.keepOnly(BackupsInUse.ids(point));
         forecast.found(point);
         return unpackTo(target, catalog, listing, point, at, progress);
@@ -151,7 +154,6 @@ public final class Unpacker {
     if (at != null && !point.replays()) {
       progress.accept("nothing was recorded between backup " + base.id() + " and that time");
     }
-    note(catalog, listing, point, at).ifPresent(progress);
     try {
       Report report =
           fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.DIRECTORY, progress);
@@ -177,7 +179,8 @@ public final class Unpacker {
   /** Returns the state that {@link #unpack} would restore. */
   public Snapshots.Target find(Catalog catalog, Listing listing, String id, Instant at)
       throws E2dException {
-    Point point = point(catalog, listing, id, at);
+    NotedPoint found = point(catalog, listing, id, at);
+    Point point = found.point();
     if (!id.isEmpty() || at != null) {
       plan(catalog, listing, point);
     }
@@ -192,7 +195,7 @@ public final class Unpacker {
         point.revision(),
         Views.withProblem(view, warning(catalog, listing, point)),
         "",
-        note(catalog, listing, point, at).orElse(""));
+        found.note().orElse(""));
   }
 
   private void plan(Catalog catalog, Listing listing, Point point) {
@@ -204,17 +207,17 @@ public final class Unpacker {
     fetcher.inUse().plan(catalog, ids);
   }
 
-  private Point point(Catalog catalog, Listing listing, String id, Instant at) throws E2dException {
-    return at == null
-        ? points.find(catalog, listing, id)
-        : points.byTime(catalog, listing, clock.instant()).find(id, at, running());
-  }
+  /** A state, and why it may not be that of the wanted time. */
+  private record NotedPoint(Point point, Optional<String> note) {}
 
-  private Optional<String> note(Catalog catalog, Listing listing, Point point, Instant at)
+  private NotedPoint point(Catalog catalog, Listing listing, String id, Instant at)
       throws E2dException {
-    return at == null
-        ? Optional.empty()
-        : points.byTime(catalog, listing, clock.instant()).note(point, at);
+    if (at == null) {
+      return new NotedPoint(points.find(catalog, listing, id), Optional.empty());
+    }
+    TimedPoints timed = points.byTime(catalog, listing, clock.instant());
+    Point found = timed.find(id, at, running());
+    return new NotedPoint(found, timed.note(found, at));
   }
 
   private Optional<String> warning(Catalog catalog, Listing listing, Point point)
