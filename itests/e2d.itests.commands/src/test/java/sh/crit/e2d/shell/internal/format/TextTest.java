@@ -35,7 +35,7 @@ import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 class TextTest {
-  private static final Predicate<String> NO_ETCD = version -> false;
+  private static final Predicate<String> NO_ETCD = List.<String>of()::contains;
 
   @Test
   void formatsTheStatusOfARunningNode() {
