@@ -129,11 +129,17 @@ public record OwnerRecord(
     return new OwnerRecord(owner, known, reason, millis, timeline, replaced, mayReturn, exchange);
   }
 
-  /** Whether the owner had another machine at this address, which may be in another network. */
-  boolean hadAnotherAt(Claimant.Place place) {
-    return !fingerprints
-        .getOrDefault(place.address(), place.fingerprint())
-        .equals(place.fingerprint());
+  /**
+   * Whether this may be a copy of the owner's network. One founder that knows better holds a
+   * restore up, so a node without a recorded fingerprint doubts only if enough others have none.
+   */
+  boolean mayBeCopy(Claimant.Place place) {
+    if (fingerprints.containsKey(place.address())) {
+      return !fingerprints.get(place.address()).equals(place.fingerprint());
+    }
+    long unknown =
+        place.present().keySet().stream().filter(each -> !fingerprints.containsKey(each)).count();
+    return !fingerprints.isEmpty() && unknown >= owner.machines().size();
   }
 
   /** An unrelated cluster that is given the store keeps no other from starting. */

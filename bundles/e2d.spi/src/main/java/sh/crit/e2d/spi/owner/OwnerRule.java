@@ -127,7 +127,7 @@ final class OwnerRule {
    */
   static boolean isGone(OwnerRecord record, Claimant.Place place) {
     Party owner = record.owner();
-    Map<String, String> present = record.hadAnotherAt(place) ? Map.of() : place.present();
+    Map<String, String> present = record.mayBeCopy(place) ? Map.of() : place.present();
     return !owner.machines().isEmpty()
         && owner.machines().entrySet().stream()
             .allMatch(

@@ -100,6 +100,18 @@ class StoreOwnerTest {
   }
 
   @Test
+  void theFirstBackupRecordsItsMachine(@TempDir Path other) throws Exception {
+    Bench fresh = new Bench(other);
+    BackupNode node = fresh.node();
+    assertEquals(Verdict.VACANT, fresh.turn(node, SERVING));
+    fresh.backup(node, 100);
+
+    Bench twin = fresh.beside("n1", 0);
+    twin.fingerprint = "another machine";
+    assertEquals(Verdict.ASKING, twin.turn(twin.node(), EMPTY));
+  }
+
+  @Test
   void aRecordWithoutFingerprintsIsRead() throws Exception {
     String text = Files.readString(record);
     String former = text.replace("\"fingerprints\":{\"n1\":\"machine\"},", "");
