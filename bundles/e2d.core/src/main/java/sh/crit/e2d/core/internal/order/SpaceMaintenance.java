@@ -13,7 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.brain.DatabaseFile;
@@ -46,6 +48,7 @@ public final class SpaceMaintenance {
   private final NodeControl control;
   private final Defragmentation defragmentation;
   private final SpaceAlarm alarm;
+  private final MemberTurnover turnover = new MemberTurnover();
   private DatabaseGrowth growth = DatabaseGrowth.UNKNOWN;
   private long clusterId;
   private long memberId;
@@ -85,6 +88,7 @@ public final class SpaceMaintenance {
     try {
       MemberStatus own = parts.cluster().status(control.config().clientUrl(), DEADLINE);
       note(own);
+      seen.get().cluster().value().ifPresent(now -> turnover.note(now, control.nanos()));
       boolean free = seen.get().state().rewind().isEmpty();
       if (free && seen.get().state().stance() == Stance.ACTIVE) {
         act(own);
@@ -104,6 +108,10 @@ public final class SpaceMaintenance {
     }
     if (!NodeControl.file(own).hasRoom()) {
       alarm.noteNoRoom();
+    }
+    if (own.memberId() != memberId && NodeControl.file(own).isFragmented()) {
+      // A new member gets the leader's file with all its free space.
+      turnover.noteArrival(now);
     }
     // A restored database has another size, and other members.
     growth =
@@ -143,7 +151,8 @@ public final class SpaceMaintenance {
     }
     boolean alone = cluster.reading().voters() == 1;
     boolean leads = cluster.reading().leaderId() == memberId;
-    boolean turn = due && (alone ? isBearable(file, full) : isTurn(cluster, healthy, now));
+    boolean calm = full || turnover.isCalm(otherMachines(), now);
+    boolean turn = due && (alone ? isBearable(file, full) : calm && isTurn(cluster, healthy, now));
     boolean early =
         leads && !full && fragmentedNanos.filter(at -> now - at < NOTICE_NANOS).isPresent();
     if (turn && !early && defragment(full)) {
@@ -152,6 +161,13 @@ public final class SpaceMaintenance {
     if (full && leads) {
       alarm.acceptWrites(cluster, healthy, own);
     }
+  }
+
+  private List<MachineInfo> otherMachines() throws E2dException {
+    return control.present().stream()
+        .filter(NodeInfo::etcdRunning)
+        .flatMap(node -> node.machine().stream())
+        .toList();
   }
 
   private boolean wantsDefragmentation(MemberStatus own) {

@@ -44,8 +44,20 @@ class SpaceMaintenanceTest {
     bench.etcds.reading = Optional.of(cluster(leaderFirst));
   }
 
+  /** Returns a keeper that has seen its member before the file was fragmented. */
+  private SpaceMaintenance keeper() {
+    SpaceMaintenance keeper = bench.spaceKeeper();
+    DatabaseFile file = bench.etcds.files.put(1L, new DatabaseFile(MIB, MIB, QUOTA));
+    List<String> problems = bench.etcds.problems;
+    bench.etcds.problems = List.of();
+    keeper.maintain();
+    bench.etcds.files.put(1L, file);
+    bench.etcds.problems = problems;
+    return keeper;
+  }
+
   private List<Long> defragmented() {
-    bench.spaceKeeper().maintain();
+    keeper().maintain();
     return bench.etcds.defragmented;
   }
 
@@ -55,6 +67,26 @@ class SpaceMaintenanceTest {
 
     assertEquals(List.of(1L), defragmented());
     assertEquals(1, bench.lock.claims.size());
+  }
+
+  @Test
+  void aMemberThatArrivesWithAHollowFileWaitsForTheNextOneToBeReplaced() {
+    SpaceMaintenance keeper = bench.spaceKeeper();
+    keeper.maintain();
+    bench.scheduler.pass(Duration.ofMinutes(9));
+    keeper.maintain();
+    assertEquals(List.of(), bench.etcds.defragmented);
+
+    bench.scheduler.pass(Duration.ofMinutes(2));
+    keeper.maintain();
+    assertEquals(List.of(1L), bench.etcds.defragmented);
+  }
+
+  @Test
+  void aMemberThatArrivesWithAFullDatabaseDoesNotWait() {
+    bench.etcds.problems = FULL;
+    bench.spaceKeeper().maintain();
+    assertEquals(List.of(1L), bench.etcds.defragmented);
   }
 
   @Test
@@ -98,7 +130,7 @@ class SpaceMaintenanceTest {
   void theLeaderIsLastButDoesNotWaitForever() {
     leads(1);
     bench.etcds.files.put(3L, HOLLOW);
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
@@ -113,7 +145,7 @@ class SpaceMaintenanceTest {
     leads(1);
     bench.etcds.files.put(2L, HOLLOW);
     bench.etcds.files.put(3L, HOLLOW);
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
 
     bench.scheduler.pass(Duration.ofMinutes(11));
@@ -130,7 +162,7 @@ class SpaceMaintenanceTest {
   @Test
   void theOnlyMemberSaysBeforehandWhatThePauseCosts() {
     bench.etcds.reading = Optional.of(cluster(voter(1)));
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
     assertEquals(List.of(), bench.etcds.defragmented);
@@ -147,7 +179,7 @@ class SpaceMaintenanceTest {
   void theOnlyMemberRisksAShortLeaseOnlyNearItsQuota() {
     bench.etcds.reading = Optional.of(cluster(voter(1)));
     bench.etcds.leases.put(7L, Duration.ofSeconds(12));
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
     bench.scheduler.pass(Duration.ofHours(1));
     keeper.maintain();
@@ -163,7 +195,7 @@ class SpaceMaintenanceTest {
   @Test
   void warnsOfAFullDiskAndGoesOnWhenThereIsRoom() {
     bench.program.room = false;
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
     assertEquals(
@@ -187,7 +219,7 @@ class SpaceMaintenanceTest {
   @Test
   void twoVotersAreDefragmentedOnlyWhenTheyAreFull() {
     bench.etcds.reading = Optional.of(cluster(voter(1), voter(2)));
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
     bench.scheduler.pass(Duration.ofMinutes(1));
     keeper.maintain();
@@ -209,13 +241,13 @@ class SpaceMaintenanceTest {
 
     assertEquals(List.of(1L), defragmented());
     assertEquals(List.of(), bench.stops);
-    bench.spaceKeeper().maintain();
+    keeper().maintain();
     assertEquals(1, bench.etcds.accepted);
   }
 
   @Test
   void doesNotRepeatWhatGainsNothing() {
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
     bench.etcds.files.put(1L, HOLLOW);
 
@@ -230,7 +262,7 @@ class SpaceMaintenanceTest {
 
   @Test
   void aRestoredDatabaseDoesNotWaitForThePauseOfTheFormerOne() {
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
 
     bench.etcds.clusterId++;
@@ -245,7 +277,7 @@ class SpaceMaintenanceTest {
   void blamesNoQuotaForItsOwnAlarmOrForAFileThatWasFullAgain() {
     leads(1);
     bench.defragmenting = false;
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     for (int look = 0; look < 2; look++) {
       bench.etcds.problems = List.of("memberID:1 alarm:NOSPACE ");
       keeper.maintain();
@@ -262,7 +294,7 @@ class SpaceMaintenanceTest {
 
   @Test
   void triesAgainSoonAfterABackup() {
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     bench.etcds.backedUp = true;
     keeper.maintain();
     bench.etcds.backedUp = false;
@@ -278,7 +310,7 @@ class SpaceMaintenanceTest {
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));
     bench.etcds.files.put(2L, new DatabaseFile(QUOTA, QUOTA, QUOTA));
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
     bench.etcds.problems = FULL;
@@ -300,7 +332,7 @@ class SpaceMaintenanceTest {
     leads(1);
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));
-    SpaceMaintenance keeper = bench.spaceKeeper();
+    SpaceMaintenance keeper = keeper();
     keeper.maintain();
     assertEquals(List.of(), keeper.warnings());
 
