@@ -75,6 +75,18 @@ class RealRollBackTest {
     assertEquals(made, bench.backup());
   }
 
+  /** Restores stay with the former history until the operator chooses the replaced data. */
+  private void isKeptApartUntilOrdered() throws Exception {
+    String former = bench.node().offers().newest().orElseThrow().id();
+    String apart = bench.node().service().make(false, line -> {}).id();
+    assertEquals(bench.etcd.state(), bench.fetched(apart));
+    assertEquals(former, bench.node().offers().newest().orElseThrow().id());
+
+    String chosen = bench.node().service().make(true, line -> {}).id();
+    assertEquals(chosen, bench.node().offers().newest().orElseThrow().id());
+    assertEquals(bench.etcd.state(), bench.fetched(chosen));
+  }
+
   private void turns() {
     Recorder recorder = bench.recorder();
     for (int i = 0; i < 100 && bench.backupsWanted == 0; i++) {
@@ -91,7 +103,7 @@ class RealRollBackTest {
     rollBack();
     put("new", 3);
 
-    isBackedUp();
+    isKeptApartUntilOrdered();
   }
 
   @Test
@@ -116,7 +128,7 @@ class RealRollBackTest {
     rollBack();
     put("new", 1);
     turns();
-    isBackedUp();
+    isKeptApartUntilOrdered();
 
     assertTrue(bench.fetched(base + "@8").keys().size() > 2);
     List<String> keys = List.of("a", "b", "new1");

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.Party;
 import sh.crit.e2d.spi.snapshot.Backups;
 
 /**
@@ -55,6 +60,7 @@ class AnyOrderTest {
       begin(seed, oneStore);
       for (int i = 0; i < STEPS; i++) {
         step();
+        takeTurns();
         readStatus();
         best();
       }
@@ -167,6 +173,34 @@ class AnyOrderTest {
     }
   }
 
+  /** As core does, each node tells its store on which machine the cluster serves. */
+  private void takeTurns() {
+    for (int i = 0; i < NODES; i++) {
+      String name = "n" + i;
+      Party party =
+          Party.of(world.etcd.clusterId, world.etcd.term, name)
+              .on(Map.of("n0", "", "n1", "", "n2", ""));
+      Map<String, String> present = new HashMap<>(party.machines());
+      present.replaceAll((address, id) -> party.cluster());
+      Claimant.Place place = new Claimant.Place(name, "", present, Set.of(), Duration.ofMinutes(5));
+      try {
+        machines
+            .get(i)
+            .node()
+            .ownership()
+            .turn(
+                new Claimant(
+                    party,
+                    Claimant.Role.SERVING,
+                    Claimant.Intent.CLAIM,
+                    place,
+                    Claimant.Past.NONE));
+      } catch (E2dException e) {
+        assertTrue(machines.get(i).isBroken(), () -> done + ", " + e);
+      }
+    }
+  }
+
   private void readStatus() {
     for (Machine machine : machines) {
       BackupView newest = machine.node().service().state().newest();
@@ -213,7 +247,8 @@ class AnyOrderTest {
     world.etcd.restored(state);
     world.etcd.keys.put(
         "/_e2d/snapshot",
-        "{\"backup\":\"" + offer.id() + "\",\"time\":\"" + world.timing.instant() + "\"}");
+        "{\"backup\":\"%s\",\"cluster\":\"%x\",\"time\":\"%s\"}"
+            .formatted(offer.id(), offer.clusterId(), world.timing.instant()));
     lead(random.nextInt(NODES));
   }
 

@@ -108,7 +108,7 @@ class RaceTest {
     Bench bench = new Bench(dir);
     BackupNode other = bench.node();
     List<BackupView> made = new ArrayList<>();
-    bench.faults.meanwhileAt = 3; // after it has looked for others
+    bench.faults.meanwhileAt = 5; // after it has looked for others, twice in an empty store
     bench.faults.meanwhile =
         () -> {
           made.add(assertDoesNotThrow(() -> bench.backup(other, 8)));
