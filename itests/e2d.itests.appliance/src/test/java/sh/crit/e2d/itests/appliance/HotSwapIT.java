@@ -2,7 +2,6 @@ package sh.crit.e2d.itests.appliance;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -136,9 +135,9 @@ class HotSwapIT {
     }
     for (int i = 0; i < cluster.all().size(); i++) {
       Node node = cluster.all().get(i);
-      String file = BUNDLES.get((round + i) % BUNDLES.size()) + ".jar";
-      JsonObject plugin = node.awaitPlugin(file, "active", NEXT);
-      assertTrue(plugin.get("replaces").getAsString().startsWith("0."), plugin.toString());
+      String bundle = BUNDLES.get((round + i) % BUNDLES.size());
+      JsonObject plugin = node.awaitPlugin(bundle + ".jar", "active", NEXT);
+      assertEquals(PluginJar.shippedVersion(bundle), plugin.get("replaces").getAsString());
     }
     awaitAllPresent();
     return cluster.all().size();

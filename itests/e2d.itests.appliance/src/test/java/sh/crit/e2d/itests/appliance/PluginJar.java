@@ -224,13 +224,8 @@ final class PluginJar {
 
   /** Builds one of the appliance's own bundles with the version of the next release. */
   static Path update(Path dir, String bundle, String version) throws IOException {
-    Path shipped =
-        jars("bundles")
-            .filter(p -> p.getFileName().toString().startsWith(bundle + "-"))
-            .findFirst()
-            .orElseThrow();
     Path jar = Files.createTempFile(dir, bundle, ".made");
-    try (JarFile from = new JarFile(shipped.toFile())) {
+    try (JarFile from = shipped(bundle)) {
       Manifest manifest = new Manifest(from.getManifest());
       manifest.getMainAttributes().putValue("Bundle-Version", version);
       try (OutputStream out = Files.newOutputStream(jar);
@@ -245,6 +240,21 @@ final class PluginJar {
       }
     }
     return jar;
+  }
+
+  static String shippedVersion(String bundle) throws IOException {
+    try (JarFile jar = shipped(bundle)) {
+      return jar.getManifest().getMainAttributes().getValue("Bundle-Version");
+    }
+  }
+
+  private static JarFile shipped(String bundle) throws IOException {
+    return new JarFile(
+        jars("bundles")
+            .filter(p -> p.getFileName().toString().startsWith(bundle + "-"))
+            .findFirst()
+            .orElseThrow()
+            .toFile());
   }
 
   /** Installs the jar atomically, by a rename. */
