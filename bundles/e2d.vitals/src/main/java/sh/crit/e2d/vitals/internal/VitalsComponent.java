@@ -79,6 +79,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
                 config.clientUrl(),
                 () -> process.state().pid(),
                 asker::reportsCorruption,
+                asker::receivedDatabases,
                 System::nanoTime));
     content.start();
     comparison = context.registerService(DataComparison.class, content, null);

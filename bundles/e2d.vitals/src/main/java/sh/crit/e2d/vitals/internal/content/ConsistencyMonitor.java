@@ -46,6 +46,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   private final Parts parts;
   private final ScanSchedule schedule;
   private final SliceQuestions questions;
+  private final Copies copies;
   private final Gossip.Subscription changes;
   private final Loop loop =
       new Loop("the comparison of the members' data", Loop.LASTING, LOG::error);
@@ -71,6 +72,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
    *
    * @param pid that of the own etcd; 0 while none runs
    * @param alarmed whether etcd's own check has found a difference
+   * @param received how many databases that etcd has received from leaders
    * @param clock the monotonic clock of the gossip's sightings
    */
   public record Parts(
@@ -81,6 +83,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       String clientUrl,
       LongSupplier pid,
       BooleanSupplier alarmed,
+      LongSupplier received,
       LongSupplier clock) {}
 
   /** A finding, the etcd process that it is about, and when it was last confirmed. */
@@ -92,6 +95,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     this.recheckedNanos = now() - INTERVAL.toNanos();
     this.schedule = new ScanSchedule(parts.clock());
     this.questions = new SliceQuestions(parts.questions(), parts.records(), schedule::answered);
+    this.copies = new Copies(parts.questions(), parts.pid(), parts.received());
     this.changes = parts.gossip().onChange(this::readReports);
   }
 
@@ -226,7 +230,9 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     schedule.begin();
     try {
       Witnesses witnesses = witnesses();
+      Copies.Database database = copies.own();
       result = scanWith(witnesses).run();
+      copies.scanned(database, result);
       inconclusive =
           result.equals(DatabaseScan.Result.NONE) ? Optional.of(witnesses) : Optional.empty();
     } catch (E2dException e) {
@@ -236,11 +242,12 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     } finally {
       schedule.end(!result.equals(DatabaseScan.Result.NONE));
     }
+    Finding found = copies.leftOutOf(result.finding(), peers());
     // A scan may have missed the member that differs, so only a recheck ends a difference.
-    if (result.finding().differs() || (result.finding().hasMajority() && !current().differs())) {
-      publish(result.finding(), pid);
+    if (found.differs() || (found.hasMajority() && !current().differs())) {
+      publish(found, pid);
     }
-    return result.agreeing();
+    return found.hasMajority() ? result.agreeing() : Set.of();
   }
 
   private Witnesses witnesses() throws E2dException {
@@ -275,7 +282,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       Finding found =
           last.keys().isEmpty()
               ? scanWith(witnesses).damageAt(last.revision())
-              : witnesses.ask(witnesses.voters(), last.keys());
+              : copies.leftOutOf(witnesses.ask(witnesses.voters(), last.keys()), peers());
       publish(found.differs() ? found : Finding.NONE, pid);
       if (!found.differs()) {
         schedule.soon();
@@ -308,6 +315,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   public void close() {
     changes.close();
     questions.close();
+    copies.close();
     loop.close();
     thread.ifPresent(Thread::interrupt);
     CompletableFuture<Set<Long>> open =

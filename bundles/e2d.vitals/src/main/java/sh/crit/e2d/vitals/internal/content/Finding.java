@@ -29,6 +29,10 @@ record Finding(
   private static final int MAX_NAMED_KEYS = 8;
   private static final int MAX_NAMED_BYTES = 100;
 
+  Finding with(List<List<Member>> otherVersions) {
+    return new Finding(clusterId, memberId, revision, quorum, otherVersions, keys);
+  }
+
   boolean differs() {
     return versions.size() > 1;
   }

@@ -46,6 +46,7 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
   Runnable gossipChanged;
   long pid = 1;
   boolean alarmed;
+  long received;
   long now;
 
   private final List<ComparedNode> all;
@@ -66,6 +67,7 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
                 etcd.clientUrl,
                 () -> pid,
                 () -> alarmed,
+                () -> received,
                 () -> now));
   }
 

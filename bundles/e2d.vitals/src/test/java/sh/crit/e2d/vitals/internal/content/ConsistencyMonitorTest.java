@@ -157,6 +157,46 @@ class ConsistencyMonitorTest {
   }
 
   @Test
+  void aMemberThatHasCopiedTheDamageOutvotesNobody() throws Exception {
+    c.received = 1;
+    damage(a, "right-value", "right-valuE");
+    damage(c, "right-value", "right-valuE");
+
+    for (ComparedNode node : List.of(c, a, b)) {
+      List<String> heard = listenTo(node);
+      assertEquals(Set.of(), node.compare());
+      assertEquals(Set.of(ids(a), ids(b)), versions(node));
+      assertEquals(List.of(), heard);
+      assertTrue(node.watch.warnings().get(0).contains("No version has a majority"));
+    }
+    c.pid++;
+    c.received = 0;
+    b.turn();
+    assertEquals(Set.of(ids(a), ids(b)), versions(b));
+  }
+
+  @Test
+  void aCopyIsOutvotedItself() throws Exception {
+    c.received = 1;
+    damage(c, "right-value", "right-valuE");
+    c.turn();
+    assertTrue(c.watch.isContradicted());
+  }
+
+  @Test
+  void aCopyCountsOnceItHasAgreedWithTheOthers() throws Exception {
+    c.received = 1;
+    assertEquals(ids(a, b, c), c.compare());
+    damage(b, "right-value", "right-valuE");
+    b.turn();
+    assertTrue(b.watch.isContradicted());
+
+    c.received = 2;
+    b.turn();
+    assertFalse(b.watch.isContradicted());
+  }
+
+  @Test
   void anAlarmOfEtcdMakesAComparisonDue() throws Exception {
     b.turn();
     damage(b, "right-value", "right-valuE");
