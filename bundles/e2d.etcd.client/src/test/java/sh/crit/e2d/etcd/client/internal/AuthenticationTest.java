@@ -130,6 +130,10 @@ class AuthenticationTest {
   void aMemberTellsTheVersionOfUsersThatItsFileHas() throws Exception {
     try (EtcdClient root = client("root", "secret");
         EtcdClient nobody = client("", "")) {
+      if (root.cluster().status(etcd.clientUrl, TIME).version().startsWith("3.4.")) {
+        assertEquals(0, root.content().askAuthVersion(etcd.clientUrl, TIME), "3.4 cannot tell");
+        return;
+      }
       await().atMost(TIME).until(() -> root.content().askAuthVersion(etcd.clientUrl, TIME) > 0);
       long enabled = root.content().askAuthVersion(etcd.clientUrl, TIME);
       Path file = etcd.dataDir.resolve("member/snap/db");
