@@ -177,8 +177,11 @@ public final class Backlog {
         AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
     all.add(alarm(AlarmAction.ACTIVATE, nobody));
     all.add(alarm(AlarmAction.DEACTIVATE, nobody));
+    // etcd 3.4 saves it only with a snapshot, and makes none for a single entry. So one more
+    // follows.
+    all.add(alarm(AlarmAction.DEACTIVATE, nobody));
     List<Segment> segments = MemberFiles.segments(new MemberFiles(member).logDirectory());
-    return RequestAppender.append(LogReader.read(segments, entry -> false), all);
+    return RequestAppender.append(LogReader.read(segments, entry -> false), all) - 1;
   }
 
   private List<byte[]> alarms() throws IOException, CorruptDataException {

@@ -114,10 +114,9 @@ final class ScratchStart {
     } catch (CorruptDataException e) {
       throw new IOException(e.getMessage(), e);
     }
-    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
     ScratchProcess process =
         ScratchProcess.start(
-            command(binary, Pace.USUAL, files.workDir()),
+            applyingCommand(database, files.workDir()),
             files,
             peerUrl,
             OwnEtcds.files(files.workDir()),
@@ -133,6 +132,17 @@ final class ScratchStart {
       }
     }
     process.end();
+  }
+
+  /** Unless keys change, etcd 3.4 writes how far it has come only when it makes a snapshot. */
+  private List<String> applyingCommand(Path database, Path directory)
+      throws E2dException, IOException, InterruptedException {
+    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    List<String> command = command(binary, Pace.USUAL, directory);
+    if (!binary.version().atLeast(3, 5)) {
+      command.add("--snapshot-count=1");
+    }
+    return command;
   }
 
   /**
