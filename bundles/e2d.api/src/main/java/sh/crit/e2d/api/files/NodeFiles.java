@@ -58,6 +58,11 @@ public record NodeFiles(Path dataDir) {
     return member().resolve("recovered");
   }
 
+  /** Which database has a vote when the members' data differs; may be lost. */
+  public Path trustedDatabase() {
+    return member().resolve("trusted");
+  }
+
   /** The directory of all files of e2d. */
   public Path home() {
     return dataDir.resolve("e2d");

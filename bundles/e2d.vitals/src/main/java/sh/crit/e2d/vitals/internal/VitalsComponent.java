@@ -57,16 +57,15 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   @Activate
   void activate(BundleContext context, VitalsConfig config) {
     timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+    NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     EtcdAsker asker = new EtcdAsker(cluster, statistics, config.clientUrl());
-    local =
-        new LocalVitals(new NodeFiles(Path.of(config.dataDir())), timers, process, asker, gossip);
+    local = new LocalVitals(files, timers, process, asker, gossip);
     links = LinkMonitor.start(gossip, questions);
     doctor =
         new ClusterDoctor(
             gossip,
             questions,
-            new ClusterDoctor.Settings(
-                new NodeFiles(Path.of(config.dataDir())), timers, config.quotaBytes()),
+            new ClusterDoctor.Settings(files, timers, config.quotaBytes()),
             () -> process.state().pid(),
             this::platformFindings);
     content =
@@ -79,7 +78,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
                 config.clientUrl(),
                 () -> process.state().pid(),
                 asker::reportsCorruption,
-                asker::receivedDatabases,
+                files,
                 System::nanoTime));
     content.start();
     comparison = context.registerService(DataComparison.class, content, null);

@@ -17,7 +17,9 @@ import sh.crit.e2d.etcd.data.internal.wal.Segment;
  * log was lost, or the origin is unknown.
  */
 final class UninitializedMember {
-  private static final Set<String> MADE_FIRST = Set.of("wal", "wal.tmp", "snap");
+  /** etcd's directories, and e2d's record of the origin of the database. */
+  private static final Set<String> MADE_FIRST =
+      Set.of("wal", "wal.tmp", "snap", "trusted", "trusted.new");
 
   private final MemberFiles files;
 

@@ -61,6 +61,7 @@ class DirectoryStatesTest {
     Files.createDirectories(member().resolve("wal.tmp"));
     Files.createDirectories(member().resolve("snap"));
     Files.createFile(member().resolve("snap/.touch"));
+    Files.createFile(new NodeFiles(data()).trustedDatabase());
 
     assertEquals(DataDescriptor.absent(), inspect());
   }

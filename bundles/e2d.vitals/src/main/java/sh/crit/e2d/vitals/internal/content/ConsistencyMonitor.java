@@ -12,12 +12,14 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.Loop;
@@ -46,6 +48,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
   private final Parts parts;
   private final ScanSchedule schedule;
   private final SliceQuestions questions;
+  private final DatabaseOrigin origin;
   private final Copies copies;
   private final Gossip.Subscription changes;
   private final Loop loop =
@@ -72,7 +75,6 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
    *
    * @param pid that of the own etcd; 0 while none runs
    * @param alarmed whether etcd's own check has found a difference
-   * @param received how many databases that etcd has received from leaders
    * @param clock the monotonic clock of the gossip's sightings
    */
   public record Parts(
@@ -83,7 +85,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       String clientUrl,
       LongSupplier pid,
       BooleanSupplier alarmed,
-      LongSupplier received,
+      NodeFiles files,
       LongSupplier clock) {}
 
   /** A finding, the etcd process that it is about, and when it was last confirmed. */
@@ -95,7 +97,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     this.recheckedNanos = now() - INTERVAL.toNanos();
     this.schedule = new ScanSchedule(parts.clock());
     this.questions = new SliceQuestions(parts.questions(), parts.records(), schedule::answered);
-    this.copies = new Copies(parts.questions(), parts.pid(), parts.received());
+    this.origin = new DatabaseOrigin(parts.files());
+    this.copies = new Copies(parts.questions(), origin);
     this.changes = parts.gossip().onChange(this::readReports);
   }
 
@@ -214,7 +217,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     Set<Long> agreeing = Set.of();
     try {
       resolveDispute();
-      recheck();
+      keepUp();
       if (pid != 0 && (asked != null || schedule.isDue())) {
         agreeing = scan(pid);
       }
@@ -227,12 +230,18 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
 
   private Set<Long> scan(long pid) {
     DatabaseScan.Result result = DatabaseScan.Result.NONE;
+    boolean unanimous = false;
     schedule.begin();
     try {
+      Optional<DatabaseOrigin.State> database = origin.follow();
+      long stored = parts.records().slice(Position.FIRST, Position.FIRST, 1, 1).revision();
       Witnesses witnesses = witnesses();
-      Copies.Database database = copies.own();
       result = scanWith(witnesses).run();
-      copies.scanned(database, result);
+      unanimous = result.agreeing().size() == witnesses.voters().size();
+      // While etcd loads a received file, it still tells the revision of the former one.
+      if (unanimous && result.finding().revision() >= stored) {
+        database.ifPresent(origin::trust);
+      }
       inconclusive =
           result.equals(DatabaseScan.Result.NONE) ? Optional.of(witnesses) : Optional.empty();
     } catch (E2dException e) {
@@ -242,7 +251,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     } finally {
       schedule.end(!result.equals(DatabaseScan.Result.NONE));
     }
-    Finding found = copies.leftOutOf(result.finding(), peers());
+    Finding found = unanimous ? result.finding() : count(result.finding());
     // A scan may have missed the member that differs, so only a recheck ends a difference.
     if (found.differs() || (found.hasMajority() && !current().differs())) {
       publish(found, pid);
@@ -250,12 +259,21 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     return found.hasMajority() ? result.agreeing() : Set.of();
   }
 
+  /** Counts the votes. A copy has none, but its backups are as doubtful as those of its source. */
+  private Finding count(Finding found) {
+    Finding counted = copies.leftOutOf(found, peers());
+    if (counted.differs() && !counted.hasMajority()) {
+      dispute.open(found);
+    }
+    return counted;
+  }
+
   private Witnesses witnesses() throws E2dException {
     return Witnesses.of(parts.cluster(), parts.records(), parts.clientUrl());
   }
 
   private DatabaseScan scanWith(Witnesses witnesses) {
-    return new DatabaseScan(witnesses, peers(), questions, this::recheck);
+    return new DatabaseScan(witnesses, peers(), questions, this::keepUp);
   }
 
   /** In a dispute without a majority, the members that the operator has removed count as wrong. */
@@ -270,7 +288,16 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     }
   }
 
-  /** Confirms a difference again, also between the slices of a long scan. */
+  /** Does what cannot wait for the end of a long scan, and so also runs between its slices. */
+  private void keepUp() {
+    if (parts.pid().getAsLong() != 0) {
+      origin.follow();
+      schedule.awaitsVote(origin.mayBeCopy());
+    }
+    recheck();
+  }
+
+  /** Confirms a difference again. */
   private void recheck() {
     Finding last = confirmed.finding();
     long pid = parts.pid().getAsLong();
@@ -282,8 +309,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       Finding found =
           last.keys().isEmpty()
               ? scanWith(witnesses).damageAt(last.revision())
-              : copies.leftOutOf(witnesses.ask(witnesses.voters(), last.keys()), peers());
-      publish(found.differs() ? found : Finding.NONE, pid);
+              : witnesses.ask(witnesses.voters(), last.keys());
+      publish(found.differs() ? count(found) : Finding.NONE, pid);
       if (!found.differs()) {
         schedule.soon();
       }
@@ -306,7 +333,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       LOG.info("the members that answer no longer differ");
       listeners.reportsChanged();
     }
-    dispute.note(found);
+    dispute.settle(found);
     listeners.tellNew(found.contradictions());
     confirmed = next;
   }

@@ -25,13 +25,16 @@ final class Dispute {
     return versions.size() > 1;
   }
 
-  void note(Finding found) {
+  void open(Finding found) {
+    found.versions().forEach(version -> versions.add(Finding.named(found.clusterId(), version)));
+  }
+
+  /** Forgets the version that has a majority in this finding. */
+  void settle(Finding found) {
     for (var version : found.versions()) {
       List<Contradiction> members = Finding.named(found.clusterId(), version);
       if (version.size() >= found.quorum()) {
         versions.removeIf(known -> !Collections.disjoint(known, members));
-      } else if (!found.hasMajority()) {
-        versions.add(members);
       }
     }
   }

@@ -18,6 +18,8 @@ final class ScanSchedule {
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(5), Duration.ofSeconds(40));
   private static final long FIRST_RETRY = RETRIES.first().toNanos();
 
+  private static final Backoff FOR_VOTE = new Backoff(RETRIES.first(), Duration.ofNanos(INTERVAL));
+
   private final LongSupplier clock;
 
   /** Differs between nodes, so that one of them comes first. */
@@ -30,6 +32,8 @@ final class ScanSchedule {
   private int failures;
   private boolean urgent = true;
   private boolean suspected;
+  private boolean awaitsVote;
+  private int scansForVote;
 
   ScanSchedule(LongSupplier clock) {
     this.clock = clock;
@@ -44,6 +48,12 @@ final class ScanSchedule {
     urgent = true;
   }
 
+  /** A copy gains its vote only by a scan of its own, so it repeats that after growing pauses. */
+  synchronized void awaitsVote(boolean awaits) {
+    awaitsVote = awaits;
+    scansForVote = awaits ? scansForVote : 0;
+  }
+
   /** Notes the answer that another node has got. */
   synchronized void answered(SliceQuestions.Match match) {
     asked = match == SliceQuestions.Match.SAME ? clock.getAsLong() : asked;
@@ -54,13 +64,16 @@ final class ScanSchedule {
   synchronized boolean isDue() {
     long now = clock.getAsLong();
     boolean covered = !suspected && now - asked < interval && now - ended < MAX;
-    return now - notBefore >= 0 && (urgent || (now - ended >= interval && !covered));
+    long pause = Math.max(FOR_VOTE.after(scansForVote).toNanos(), 4 * (ended - began));
+    boolean forVote = awaitsVote && now - ended >= pause;
+    return now - notBefore >= 0 && (urgent || forVote || (now - ended >= interval && !covered));
   }
 
   synchronized void begin() {
     began = clock.getAsLong();
     urgent = false;
     suspected = false;
+    scansForVote++;
   }
 
   /** A scan without a result is repeated, but after a pause that grows with what it has cost. */

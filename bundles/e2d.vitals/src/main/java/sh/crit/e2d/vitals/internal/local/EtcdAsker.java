@@ -40,22 +40,9 @@ public record EtcdAsker(EtcdCluster cluster, EtcdStatistics statistics, String c
     return statistics.lastStatus(clientUrl).filter(MemberStatus::reportsCorruption).isPresent();
   }
 
-  /** How many databases etcd has received from leaders since its start; 0 if it does not say. */
-  public long receivedDatabases() {
-    return metrics(List.of("etcd_network_snapshot_receive_success{")).stream()
-        .map(line -> line.substring(line.lastIndexOf(' ') + 1))
-        .filter(count -> count.matches("\\d{1,9}"))
-        .mapToLong(Long::parseLong)
-        .sum();
-  }
-
   List<String> syncMetrics() {
-    return metrics(WalSyncs.METRICS);
-  }
-
-  private List<String> metrics(List<String> prefixes) {
     try {
-      return statistics.metrics(clientUrl, prefixes, USUAL);
+      return statistics.metrics(clientUrl, WalSyncs.METRICS, USUAL);
     } catch (E2dException e) {
       return List.of();
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import sh.crit.e2d.api.error.E2dException;
@@ -26,6 +28,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.spi.etcd.EtcdRecords;
@@ -46,17 +49,23 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
   Runnable gossipChanged;
   long pid = 1;
   boolean alarmed;
-  long received;
   long now;
 
   private final List<ComparedNode> all;
   private final Path database;
+
+  /** Stands in for etcd's files where only their names count, so that a test can replace them. */
+  private final NodeFiles origin;
+
+  private int received;
 
   ComparedNode(RealEtcd etcd, List<ComparedNode> all) {
     this.etcd = etcd;
     this.all = all;
     database = new NodeFiles(etcd.dataDir).database();
     records = client.records(database);
+    origin = new NodeFiles(etcd.dataDir.resolveSibling(UUID.randomUUID().toString()));
+    replace(origin.database());
     watch =
         new ConsistencyMonitor(
             new ConsistencyMonitor.Parts(
@@ -67,7 +76,7 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
                 etcd.clientUrl,
                 () -> pid,
                 () -> alarmed,
-                () -> received,
+                origin,
                 () -> now));
   }
 
@@ -77,6 +86,19 @@ final class ComparedNode implements Gossip, Questions, AutoCloseable {
             EtcdConfig.class.getClassLoader(),
             new Class<?>[] {EtcdConfig.class},
             (proxy, method, arguments) -> method.getReturnType().isArray() ? new String[0] : "");
+  }
+
+  void receiveDatabase() {
+    replace(origin.database().resolveSibling("1-" + ++received + ".snap"));
+    replace(origin.database());
+  }
+
+  private static void replace(Path file) {
+    try {
+      DurableFile.replaceUnsynced(file, "");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Lets some seconds pass, and takes a turn. */

@@ -158,7 +158,7 @@ class ConsistencyMonitorTest {
 
   @Test
   void aMemberThatHasCopiedTheDamageOutvotesNobody() throws Exception {
-    c.received = 1;
+    c.receiveDatabase();
     damage(a, "right-value", "right-valuE");
     damage(c, "right-value", "right-valuE");
 
@@ -170,14 +170,37 @@ class ConsistencyMonitorTest {
       assertTrue(node.watch.warnings().get(0).contains("No version has a majority"));
     }
     c.pid++;
-    c.received = 0;
     b.turn();
     assertEquals(Set.of(ids(a), ids(b)), versions(b));
   }
 
   @Test
+  void aNodeOfAnEarlierVersionMayHaveACopy() throws Exception {
+    c.topics.remove(Copies.TOPIC);
+    assertEquals(ids(a, b, c), b.compare());
+    damage(a, "right-value", "right-valuE");
+    damage(c, "right-value", "right-valuE");
+    assertEquals(Set.of(), b.compare());
+    assertEquals(Set.of(ids(a), ids(b)), versions(b));
+  }
+
+  @Test
+  void aCopyConfirmsNoBackupWhileAVoterIsMissing() throws Exception {
+    c.receiveDatabase();
+    b.pid = 0;
+    assertEquals(Set.of(), c.compare());
+    assertEquals(Set.of(), a.compare());
+    assertFalse(a.watch.differs());
+
+    b.pid = 1;
+    c.turn();
+    b.pid = 0;
+    assertEquals(ids(a, c), a.compare());
+  }
+
+  @Test
   void aCopyIsOutvotedItself() throws Exception {
-    c.received = 1;
+    c.receiveDatabase();
     damage(c, "right-value", "right-valuE");
     c.turn();
     assertTrue(c.watch.isContradicted());
@@ -185,13 +208,13 @@ class ConsistencyMonitorTest {
 
   @Test
   void aCopyCountsOnceItHasAgreedWithTheOthers() throws Exception {
-    c.received = 1;
+    c.receiveDatabase();
     assertEquals(ids(a, b, c), c.compare());
     damage(b, "right-value", "right-valuE");
     b.turn();
     assertTrue(b.watch.isContradicted());
 
-    c.received = 2;
+    c.receiveDatabase();
     b.turn();
     assertFalse(b.watch.isContradicted());
   }

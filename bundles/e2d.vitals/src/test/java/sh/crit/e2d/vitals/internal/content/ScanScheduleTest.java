@@ -37,6 +37,16 @@ class ScanScheduleTest {
   }
 
   @Test
+  void aCopyScansAfterGrowingPausesUntilItHasAVote() {
+    schedule.awaitsVote(true);
+    assertEquals(
+        List.of(5L, 10L, 20L, 40L, 80L, 160L, 320L, 360L),
+        Stream.generate(() -> pauseAfter(true, Match.SAME)).limit(8).toList());
+    schedule.awaitsVote(false);
+    assertEquals(60, pauseAfter(true, Match.SAME) / 60);
+  }
+
+  @Test
   void aLongScanIsFollowedByTheWholePause() {
     schedule.begin();
     seconds.addAndGet(900);
