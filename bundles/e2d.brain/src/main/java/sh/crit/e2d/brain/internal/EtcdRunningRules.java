@@ -249,10 +249,12 @@ final class EtcdRunningRules {
     boolean young = runs < STARTING_NANOS;
     List<String> missing = DataMembers.of(context).missing();
     Awaited waitingFor =
-        WaitingState.QUORUM.of(
-            missing.isEmpty()
-                ? "a quorum: " + context.clusterFact().problem()
-                : "members not present: " + String.join(", ", missing));
+        young && missing.isEmpty() && context.size() == 1
+            ? WaitingState.MOMENT.of("etcd to answer")
+            : WaitingState.QUORUM.of(
+                missing.isEmpty()
+                    ? "a quorum: " + context.clusterFact().problem()
+                    : "members not present: " + String.join(", ", missing));
     Decision waiting =
         new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
             .wait(
