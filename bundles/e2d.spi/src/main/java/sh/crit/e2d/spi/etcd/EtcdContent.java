@@ -86,6 +86,14 @@ public interface EtcdContent {
     return 0;
   }
 
+  /**
+   * Whether the keys and values of the changes after a revision have more than so many bytes. It
+   * reads no more than that from the file of an etcd that may be running, and asks etcd nothing.
+   */
+  default boolean changesExceed(Path database, long revision, long bytes) throws E2dException {
+    return false;
+  }
+
   /** A snapshot that is being received; must be closed. */
   @ProviderType
   interface Snapshot extends AutoCloseable {

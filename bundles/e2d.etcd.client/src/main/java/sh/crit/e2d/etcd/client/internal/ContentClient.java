@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.data.internal.AuthReader;
+import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdContent.Proof;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
@@ -87,6 +89,17 @@ final class ContentClient implements EtcdContent {
   @Override
   public long authVersion(Path database, long revision, long index) throws E2dException {
     return AuthReader.versionAfter(database, revision, index);
+  }
+
+  @Override
+  public boolean changesExceed(Path database, long revision, long bytes) throws E2dException {
+    AtomicLong sum = new AtomicLong();
+    RecordReader records = new RecordReader(database);
+    records.oldestFirst(
+        revision + 1,
+        records.extent().revision(),
+        (record, value) -> sum.addAndGet((long) record.key().size() + record.valueSize()) <= bytes);
+    return sum.get() > bytes;
   }
 
   @Override

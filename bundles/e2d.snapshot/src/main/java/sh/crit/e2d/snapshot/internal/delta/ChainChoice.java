@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,6 +30,13 @@ final class ChainChoice {
    */
   private static final int MAX_ORIGINALS = 100_000;
 
+  /**
+   * For a new watch, etcd loads all past changes into memory, and applies no write meanwhile. If
+   * that takes seconds, the member seems to have no quorum, which ends the watch and opens the
+   * next.
+   */
+  private static final long MAX_BACKLOG_BYTES = 256 << 20;
+
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
 
@@ -41,6 +49,7 @@ final class ChainChoice {
   private final AwaitedBackup waiting;
   private final BackupRequests requests;
   private final ChainEnds ends;
+  private Optional<Path> database = Optional.empty();
   private String abandoned = ""; // the backup whose chain has failed last
   private Instant searched = Instant.EPOCH;
   private boolean written; // since the last search
@@ -58,6 +67,10 @@ final class ChainChoice {
     this.waiting = waiting;
     this.requests = requests;
     this.ends = new ChainEnds(sources);
+  }
+
+  void measureBacklogIn(Path file) {
+    database = Optional.of(file);
   }
 
   /** Makes a search for a new backup due. Any thread. */
@@ -100,7 +113,7 @@ final class ChainChoice {
         ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
     if (former.isPresent()) {
       try {
-        ends.requireNear(former.get().base(), former.get().reach());
+        requireSmallBacklog(former.get());
         ChainWatch watch =
             new ChainWatch(sources, clock, times, listing, ends.recording(catalog, former.get()));
         watch.switchTo(newest);
@@ -110,8 +123,28 @@ final class ChainChoice {
         LOG.debug("the chain of the former backup is not continued", e);
       }
     }
-    ends.requireNear(chain.base(), chain.reach());
+    requireSmallBacklog(chain);
     return new ChainWatch(sources, clock, times, listing, newest);
+  }
+
+  private void requireSmallBacklog(Chain chain) throws E2dException {
+    ends.requireNear(chain.base(), chain.reach());
+    if (database.filter(file -> hasLargeBacklog(file, chain.reach())).isPresent()) {
+      throw ChainRecording.gap(
+          chain.base(),
+          chain.reach(),
+          "etcd has more than %s MiB of later changes, and sending them would hold up its clients"
+              .formatted(MAX_BACKLOG_BYTES >> 20));
+    }
+  }
+
+  private boolean hasLargeBacklog(Path file, long reach) {
+    try {
+      return sources.member().content().changesExceed(file, reach, MAX_BACKLOG_BYTES);
+    } catch (E2dException e) {
+      LOG.debug("without the member's file, only the number of revisions limits a backlog", e);
+      return false;
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -26,11 +27,12 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
  * <p>Recording costs one upload for each interval in which something changed, one more for every 4
  * MiB of changes, and up to 8 MiB of memory. At 5,000 chunks after one backup, of which a merged
  * one counts once, or after 100,000 uploads, the next full backup is made ahead of time. If the
- * recording falls more than 100,000 revisions behind, a full backup is made instead of catching up,
- * because sending so many changes would hold up etcd's writes; a standby then starts over from that
- * backup. A node that is stopped cleanly first stores what it has recorded. Each new chunk is read
- * back before it counts as stored, and the chunks after the newest backup are checked by the
- * listing every minute while keys are written, and otherwise at least every 15 minutes.
+ * recording falls more than 100,000 revisions behind, or has to begin more than 256 MiB behind, a
+ * full backup is made instead of catching up, because sending so many changes would hold up etcd's
+ * writes; a standby then starts over from that backup. A node that is stopped cleanly first stores
+ * what it has recorded. Each new chunk is read back before it counts as stored, and the chunks
+ * after the newest backup are checked by the listing every minute while keys are written, and
+ * otherwise at least every 15 minutes.
  *
  * <p>If a chunk is damaged or lost, a full backup is made and the status warns for a day. The time
  * between that chunk and the new backup may no longer be restorable.
@@ -116,6 +118,11 @@ public final class Recorder {
   /** Makes it note changes of users and roles in the store. Must precede the first turn. */
   public void watchUsers(MemberUsers ofMember) {
     users = Optional.of(new AuthChangeRecorder(ofMember, sources.store()));
+  }
+
+  /** Names the member's file, which tells the size of a backlog. Must precede the first turn. */
+  public void measureBacklogIn(Path database) {
+    choice.measureBacklogIn(database);
   }
 
   /** Makes the next turn look for a new backup. Any thread. */

@@ -325,6 +325,7 @@ public final class BackupNode {
     owner.onNewTimeline(made::noteNewBackup);
     made.requestFirstBy(() -> leader.first());
     made.watchUsers(users());
+    made.measureBacklogIn(settings.database());
     made.discardWhile(majority::isContradicted);
     made.onLoss(
         what -> {

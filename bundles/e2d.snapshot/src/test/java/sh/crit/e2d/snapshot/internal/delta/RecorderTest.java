@@ -268,6 +268,33 @@ class RecorderTest {
   }
 
   @Test
+  void aBacklogOfFewButLargeChangesLeadsToANewBackup() throws Exception {
+    begin(false);
+    Recorder recorder = bench.recorder();
+    Path file = dir.resolve("live/data/member/snap/db");
+    recorder.measureBacklogIn(file);
+    String large = "x".repeat(1 << 20);
+    long stored = bench.etcd.put("key", large);
+    bench.catchUp(recorder);
+    recorder.turn(false);
+    for (int i = 0; i < 257; i++) {
+      bench.etcd.put("key", large);
+    }
+    Awaitility.await().until(() -> bench.client.content().changesExceed(file, stored, 257 << 20));
+    recorder.turn(true);
+    assertEquals(1, bench.backupsWanted);
+    assertTrue(bench.told.get(bench.told.size() - 1).contains("256 MiB"), bench.told::toString);
+    assertEquals(stored, bench.chain().reach());
+
+    String fresh = bench.backup();
+    bench.etcd.put("key", "small");
+    recorder.turn(false);
+    bench.catchUp(recorder);
+    recorder.end();
+    assertEquals(fresh, bench.chain().base().id());
+  }
+
+  @Test
   void aNewBackupBeginsANewChainAndNothingIsLostBetween() throws Exception {
     String base = begin(false);
     Recorder recorder = bench.recorder();
