@@ -58,6 +58,14 @@ public final class EtcdTrial {
           "cannot access data directory|no space left|bind: |permission denied|read-only"
               + "|too many open files|cannot allocate memory|operation not permitted");
 
+  /**
+   * An etcd that gives up late, while it already begins to serve, may crash with this before it has
+   * told why.
+   */
+  private static final Optional<String> UNTOLD = Optional.of("send on closed channel");
+
+  private static final int ATTEMPTS = 10;
+
   private final Path directory;
   private final Optional<Certificate> server;
   private final Optional<Certificate> peer;
@@ -111,6 +119,9 @@ public final class EtcdTrial {
     }
     for (Start start : List.<Start>of(this::withoutData, this::withData)) {
       Optional<String> complaint = start.complaint(binary, flags);
+      for (int attempt = 1; attempt < ATTEMPTS && complaint.equals(UNTOLD); attempt++) {
+        complaint = start.complaint(binary, flags);
+      }
       if (complaint.isPresent()) {
         return complaint.equals(start.complaint(binary, List.of()))
             ? withoutCertificates(binary, flags)

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,6 +34,23 @@ class EtcdTrialTest {
   void tellsWhichValueEtcdRefuses(String flag, String why) throws Exception {
     String refusal = PLAIN.refusal(ETCD, List.of(flag)).orElseThrow();
     assertTrue(refusal.contains(why), refusal);
+  }
+
+  @Test
+  void anEtcdThatCrashesWhileItGivesUpIsAskedAgain(@TempDir Path dir) throws Exception {
+    Path crashesOnce =
+        Files.writeString(
+            dir.resolve("etcd"),
+            """
+            #!/bin/sh
+            mkdir "$0.crashed" 2>/dev/null || exec '%s' "$@"
+            echo 'panic: send on closed channel'
+            exit 2
+            """
+                .formatted(ETCD));
+    assertTrue(crashesOnce.toFile().setExecutable(true));
+    String refusal = PLAIN.refusal(crashesOnce, List.of("--log-level=WARNING")).orElseThrow();
+    assertTrue(refusal.contains("unrecognized level"), refusal);
   }
 
   @Test
