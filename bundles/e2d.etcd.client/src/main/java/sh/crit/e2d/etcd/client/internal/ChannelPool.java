@@ -183,14 +183,14 @@ public final class ChannelPool implements AutoCloseable {
    *     UNREACHABLE for a name without an address, FAILED after {@link #close}
    */
   public MemberClient open(String url, Deadline deadline) throws E2dException {
-    return open(url, deadline, false);
+    return open(url, deadline, NettyTransport.Use.CALLS);
   }
 
-  MemberClient open(String url, Deadline deadline, boolean lasting) throws E2dException {
+  MemberClient open(String url, Deadline deadline, NettyTransport.Use use) throws E2dException {
     try {
       MemberClient client =
           new MemberClient(
-              transport(url), endpoint(url), route(url).pem(), userAt(url), deadline, lasting);
+              transport(url), endpoint(url), route(url).pem(), userAt(url), deadline, use);
       all.removeIf(MemberClient::hasEnded);
       all.add(client);
       if (closed) {
@@ -206,7 +206,7 @@ public final class ChannelPool implements AutoCloseable {
   /** Makes a client as {@link #open} does, which counts as sending until {@link #endSnapshot}. */
   MemberClient openForSnapshot(String url, Duration time) throws E2dException {
     logIn(url, time);
-    MemberClient client = open(url, Deadline.after(time));
+    MemberClient client = open(url, Deadline.after(time), NettyTransport.Use.SNAPSHOT);
     snapshots.put(client, url);
     return client;
   }
@@ -266,7 +266,7 @@ public final class ChannelPool implements AutoCloseable {
     return OwnEtcds.isAt(url) ? NOBODY : user;
   }
 
-  /** Replaces a transport whose thread has ended, as it does for lack of memory. */
+  /** Replaces a transport of which a thread has ended, as it does for lack of memory. */
   synchronized NettyTransport transport(String url) throws E2dException {
     requireOpen(url);
     if (transport == null || transport.hasEnded()) {
@@ -274,6 +274,7 @@ public final class ChannelPool implements AutoCloseable {
       all.forEach(MemberClient::close);
       all.clear();
       idle.clear();
+      Optional.ofNullable(transport).ifPresent(NettyTransport::end);
       transport = new NettyTransport();
     }
     return transport;
@@ -289,7 +290,7 @@ public final class ChannelPool implements AutoCloseable {
     }
   }
 
-  /** Ends all calls and connections, and then their thread. Later calls do nothing. */
+  /** Ends all calls and connections, and then their threads. Later calls do nothing. */
   @Override
   public void close() {
     synchronized (this) {

@@ -49,9 +49,6 @@ public final class MemberClient implements AutoCloseable {
   /** A process that is later than this may have missed an answer. */
   private static final Duration OWN_DELAY = Duration.ofMillis(500);
 
-  /** gRPC takes this for no limit. */
-  private static final long NEVER_IDLE_DAYS = 30;
-
   private final ManagedChannel connection;
   private final Channel channel;
   private final Client jetcd;
@@ -61,22 +58,17 @@ public final class MemberClient implements AutoCloseable {
   private volatile Optional<Deadline> deadline = Optional.empty();
   private volatile boolean answered;
 
-  /**
-   * Resolves the member's name; the first call connects.
-   *
-   * @param lasting whether the connection stays open while it is not used
-   */
+  /** Resolves the member's name; the first call connects. */
   MemberClient(
       NettyTransport transport,
       Endpoint to,
       PemFiles pem,
       EtcdUser user,
       Deadline limit,
-      boolean lasting)
+      NettyTransport.Use use)
       throws IOException, E2dException {
     tls = to.tls();
-    var builder = transport.channel(to, pem, limit, opened -> socket = opened);
-    connection = (lasting ? builder.idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS) : builder).build();
+    connection = transport.channel(to, pem, limit, use, opened -> socket = opened).build();
     channel = ClientInterceptors.intercept(connection, user, this::limited);
     route = channel;
     jetcd =

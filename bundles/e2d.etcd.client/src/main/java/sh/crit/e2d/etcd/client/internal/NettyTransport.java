@@ -36,7 +36,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.MemberChannels;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 
-/** The thread, the buffers and the settings that all connections to members share. */
+/** The threads, the buffers and the settings that all connections to members share. */
 final class NettyTransport {
   private static final Logger LOGGER = LoggerFactory.getLogger(NettyTransport.class);
 
@@ -50,9 +50,26 @@ final class NettyTransport {
   /** Firewalls forget connections that are silent for long. */
   private static final long IDLE_SECONDS = 60;
 
+  /** gRPC takes 30 days for no limit. */
+  private static final long NEVER_IDLE_SECONDS = TimeUnit.DAYS.toSeconds(30);
+
   private static final long RESET_SECONDS = 1;
 
   private final EventLoopGroup loop = MemberChannels.eventLoop("e2d-etcd-client");
+
+  /**
+   * Snapshots and large answers keep a thread busy. On a slow machine, calls behind them would miss
+   * their deadlines, and a healthy member would seem to hang.
+   */
+  private final EventLoopGroup bulkLoop = MemberChannels.eventLoop("e2d-etcd-bulk");
+
+  /** What a connection is for. */
+  enum Use {
+    CALLS,
+    /** The connection stays open while it is not used. */
+    LASTING_CALLS,
+    SNAPSHOT
+  }
 
   /**
    * Prepares a gRPC channel that never repeats a call. Its callbacks must not block.
@@ -62,12 +79,12 @@ final class NettyTransport {
    * @throws E2dException if the PEM files cannot be used
    */
   NettyChannelBuilder channel(
-      Endpoint to, PemFiles pem, Deadline deadline, Consumer<NioSocketChannel> sockets)
+      Endpoint to, PemFiles pem, Deadline deadline, Use use, Consumer<NioSocketChannel> sockets)
       throws IOException, E2dException {
     InetAddress[] addresses = MemberSockets.lookUp(to.target().host(), deadline);
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target(to, addresses))
-            .eventLoopGroup(loop)
+            .eventLoopGroup(use == Use.SNAPSHOT ? bulkLoop : loop)
             .channelFactory(
                 () -> {
                   NioSocketChannel socket = new NioSocketChannel();
@@ -82,7 +99,8 @@ final class NettyTransport {
             .withOption(ChannelOption.SO_LINGER, 0)
             // Without a fixed window gRPC measures the bandwidth, with a ping for each message.
             .flowControlWindow(WINDOW)
-            .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+            .idleTimeout(
+                use == Use.LASTING_CALLS ? NEVER_IDLE_SECONDS : IDLE_SECONDS, TimeUnit.SECONDS)
             .directExecutor()
             .disableRetry();
     return to.tls() ? builder.sslContext(tls(pem)) : builder.usePlaintext();
@@ -117,7 +135,7 @@ final class NettyTransport {
     socket
         .pipeline()
         .addLast(Http2FrameCodecBuilder.forClient().initialSettings(settings).build(), handler);
-    ChannelFuture registration = loop.register(socket).awaitUninterruptibly();
+    ChannelFuture registration = bulkLoop.register(socket).awaitUninterruptibly();
     if (!registration.isSuccess()) {
       throw new IOException("the connection ended", registration.cause());
     }
@@ -167,11 +185,12 @@ final class NettyTransport {
   }
 
   boolean hasEnded() {
-    return loop.isShuttingDown();
+    return loop.isShuttingDown() || bulkLoop.isShuttingDown();
   }
 
-  /** Ends the thread with all its connections; returns whether it ended in time. */
+  /** Ends the threads with all their connections; returns whether they ended in time. */
   boolean end() {
-    return MemberChannels.end(loop);
+    boolean ended = MemberChannels.end(loop);
+    return MemberChannels.end(bulkLoop) && ended;
   }
 }

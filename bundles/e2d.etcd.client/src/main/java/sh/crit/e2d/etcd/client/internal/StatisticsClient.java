@@ -80,7 +80,9 @@ final class StatisticsClient implements EtcdStatistics {
       MemberClient kept = lasting.get(endpoint);
       if (kept == null || !kept.isConnected()) {
         Optional.ofNullable(kept).ifPresent(MemberClient::close);
-        lasting.put(endpoint, channels.open(endpoint, Deadline.after(deadline), true));
+        lasting.put(
+            endpoint,
+            channels.open(endpoint, Deadline.after(deadline), NettyTransport.Use.LASTING_CALLS));
       }
       return lasting.get(endpoint).reaction(deadline);
     } catch (E2dException e) {

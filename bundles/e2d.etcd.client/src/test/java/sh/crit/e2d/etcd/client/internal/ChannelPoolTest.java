@@ -14,6 +14,8 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -147,6 +150,32 @@ class ChannelPoolTest {
     assertTrue(channels.transport(url).end());
 
     assertEquals("3.5", askVersion());
+  }
+
+  @Test
+  void callsDoNotWaitForTheThreadThatReceivesASnapshot() throws E2dException {
+    Semaphore busy = new Semaphore(0);
+    MemberClient receiver = channels.openForSnapshot(url, TIME);
+    // Once it is connected, callbacks come from the connection's own thread.
+    MaintenanceGrpc.newBlockingStub(receiver.channel()).status(StatusRequest.getDefaultInstance());
+    var call = receiver.channel().newCall(MaintenanceGrpc.getStatusMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(StatusResponse answer) {
+            busy.acquireUninterruptibly();
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(StatusRequest.getDefaultInstance());
+    call.halfClose();
+    try {
+      await().atMost(TIME).until(busy::hasQueuedThreads);
+      assertEquals("3.5", askVersion());
+    } finally {
+      busy.release();
+    }
   }
 
   @Test
