@@ -42,6 +42,10 @@ final class ProcessMonitor {
   /** Fields repeat what any client has sent, such as the server name of a rejected connection. */
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
+  /** etcd logs it as an error that its own stop has closed its ports. */
+  private static final Pattern CLOSED_PORT =
+      Pattern.compile("(?i)(mux|http): server closed|accept .*: use of closed network connection");
+
   private final ChildProcess process;
   private final LogFiles files;
   private final LogTail tail;
@@ -247,7 +251,10 @@ final class ProcessMonitor {
     if (line.message().isBlank()) {
       return;
     }
-    LoggingEventBuilder event = at(isAboutOurDirectory(line) ? LogLine.Level.DEBUG : line.level());
+    boolean expected =
+        isAboutOurDirectory(line)
+            || (stopping && CLOSED_PORT.matcher(line.field("error")).matches());
+    LoggingEventBuilder event = at(expected ? LogLine.Level.DEBUG : line.level());
     event = event.addKeyValue("member", process.memberName());
     for (var field : line.fields().entrySet()) {
       event =

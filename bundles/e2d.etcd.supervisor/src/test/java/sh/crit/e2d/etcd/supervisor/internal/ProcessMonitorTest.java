@@ -26,9 +26,26 @@ class ProcessMonitorTest {
 
   @Test
   void aClientWritesNoLinesOfItsOwnIntoTheLog() throws Exception {
+    String log = "{\"msg\":\"rejected\",\"server-name\":\"a\\nERROR\\u001b[2J\"}\n";
+    assertEquals(List.of("a ERROR [2J"), forwardedFields(log, false));
+  }
+
+  @Test
+  void closedPortsAreNoErrorsAtAStop() throws Exception {
+    String log =
+        """
+        {"level":"error","msg":"rejected","error":"http: Server closed"}
+        {"level":"warn","msg":"rejected","error":"accept tcp [::1]:1: use of closed network connection"}
+        {"level":"error","msg":"rejected","error":"input/output error"}
+        """;
+    assertEquals(List.of("input/output error"), forwardedFields(log, true));
+    assertEquals(3, forwardedFields(log, false).size());
+  }
+
+  /** Returns the first field of each line that says "rejected" and reaches e2d's log. */
+  private List<Object> forwardedFields(String log, boolean stopping) throws Exception {
     LogFiles logs = new LogFiles(dir, 1000);
-    Files.writeString(
-        logs.current(), "{\"msg\":\"rejected\",\"server-name\":\"a\\nERROR\\u001b[2J\"}\n");
+    Files.writeString(logs.current(), log);
     Logger etcd = (Logger) LoggerFactory.getLogger("etcd");
     Level before = etcd.getLevel();
     ListAppender<ILoggingEvent> forwarded = new ListAppender<>();
@@ -40,18 +57,19 @@ class ProcessMonitorTest {
       ProcessMonitor monitor =
           new ProcessMonitor(
               process, logs, line -> {}, Optional::empty, () -> {}, () -> {}, exit -> {});
+      if (stopping) {
+        monitor.markStopping();
+      }
       monitor.start();
       assertTrue(monitor.awaitEnd(Duration.ofMinutes(1)));
     } finally {
       etcd.setLevel(before);
       etcd.detachAppender(forwarded);
     }
-    assertEquals(
-        List.of("a ERROR [2J"),
-        forwarded.list.stream()
-            .filter(event -> event.getMessage().equals("rejected"))
-            .map(event -> event.getKeyValuePairs().get(1).value)
-            .toList());
+    return forwarded.list.stream()
+        .filter(event -> event.getMessage().equals("rejected"))
+        .map(event -> event.getKeyValuePairs().get(1).value)
+        .toList();
   }
 
   @Test
