@@ -114,12 +114,17 @@ public final class CompanionRecordsComponent {
         EtcdCluster.MemberStatus member = cluster.status(url, DEADLINE);
         return Optional.of(
             new CopyKeeper.Present(
-                member.clusterId(), url, member.memberId(), member.revision(), time));
+                member.clusterId(),
+                url,
+                member.memberId(),
+                member.revision(),
+                member.dbInUse(),
+                time));
       }
     } catch (E2dException e) {
       LOG.debug("the cluster's revision is not known", e);
     }
-    return Optional.of(new CopyKeeper.Present(id, "", 0, 0, time));
+    return Optional.of(new CopyKeeper.Present(id, "", 0, 0, 0, time));
   }
 
   @Deactivate

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.spi.etcd.DatabaseFiles;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
@@ -32,9 +33,6 @@ final class CopyKeeper implements AutoCloseable {
   private static final Duration OLD = Duration.ofDays(1);
   private static final long FEW_BYTES = 64 << 20;
 
-  /** Sending a watch more revisions than these would hold up etcd's writes. */
-  private static final long MAX_BEHIND = 100_000;
-
   private final DatabaseFiles databases;
   private final EtcdChanges changes;
   private final Path directory;
@@ -51,7 +49,8 @@ final class CopyKeeper implements AutoCloseable {
    * @param endpoint of a member that answers; empty for none
    * @param revision of that member at the given time
    */
-  record Present(long clusterId, String endpoint, long memberId, long revision, Instant time) {}
+  record Present(
+      long clusterId, String endpoint, long memberId, long revision, long dbInUse, Instant time) {}
 
   CopyKeeper(
       DatabaseFiles databases,
@@ -147,8 +146,13 @@ final class CopyKeeper implements AutoCloseable {
 
   /** The watch begins with the last revision of the copy, which shows that etcd has its history. */
   private void watch(Present now) throws E2dException {
-    long revision = copy.orElseThrow().revision();
-    if (!now.endpoint().isEmpty() && now.revision() - revision <= MAX_BEHIND) {
+    BackupCopy kept = copy.orElseThrow();
+    long revision = kept.revision();
+    WatchBacklog backlog = new WatchBacklog(now.revision() - revision, now.dbInUse());
+    if (!now.endpoint().isEmpty()
+        && backlog.revisions() <= WatchBacklog.MAX_REVISIONS
+        && !backlog.seemsTooLarge(
+            kept.backup().bytes(), revision - kept.backup().revision(), kept.changeBytes())) {
       feed = Optional.of(changes.watch(now.endpoint(), revision, DEADLINE));
       watched = now.endpoint();
     }

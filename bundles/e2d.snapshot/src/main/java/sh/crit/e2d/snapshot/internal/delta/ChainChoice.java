@@ -9,10 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
  * Chooses the chain that the recorder's watch continues, and moves the watch on to the chain of
@@ -29,13 +31,6 @@ final class ChainChoice {
    * second for a day.
    */
   private static final int MAX_ORIGINALS = 100_000;
-
-  /**
-   * For a new watch, etcd loads all past changes into memory, and applies no write meanwhile. If
-   * that takes seconds, the member seems to have no quorum, which ends the watch and opens the
-   * next.
-   */
-  private static final long MAX_BACKLOG_BYTES = 256 << 20;
 
   /** How soon backups by other nodes are noticed. */
   private static final Duration SEARCH = Duration.ofMinutes(1);
@@ -129,22 +124,34 @@ final class ChainChoice {
 
   private void requireSmallBacklog(Chain chain) throws E2dException {
     ends.requireNear(chain.base(), chain.reach());
-    if (database.filter(file -> hasLargeBacklog(file, chain.reach())).isPresent()) {
+    if (hasLargeBacklog(chain)) {
       throw ChainRecording.gap(
           chain.base(),
           chain.reach(),
           "etcd has more than %s MiB of later changes, and sending them would hold up its clients"
-              .formatted(MAX_BACKLOG_BYTES >> 20));
+              .formatted(WatchBacklog.MAX_BYTES >> 20));
     }
   }
 
-  private boolean hasLargeBacklog(Path file, long reach) {
+  private boolean hasLargeBacklog(Chain chain) throws E2dException {
+    long reach = chain.reach();
     try {
-      return sources.member().content().changesExceed(file, reach, MAX_BACKLOG_BYTES);
+      if (database.isPresent()) {
+        return sources
+            .member()
+            .content()
+            .changesExceed(database.get(), reach, WatchBacklog.MAX_BYTES);
+      }
     } catch (E2dException e) {
-      LOG.debug("without the member's file, only the number of revisions limits a backlog", e);
-      return false;
+      LOG.debug("without the member's file, the size of a backlog is estimated", e);
     }
+    EtcdCluster.MemberStatus now = sources.member().status();
+    Entry base = chain.base();
+    return new WatchBacklog(now.revision() - reach, now.dbInUse())
+        .seemsTooLarge(
+            base.databaseBytes().orElse(now.dbInUse()),
+            reach - base.origin().revision(),
+            chain.bytes());
   }
 
   /**

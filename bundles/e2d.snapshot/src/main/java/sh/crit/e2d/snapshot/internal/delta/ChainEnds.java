@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.delta;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -12,12 +13,6 @@ import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /** Finds out where, and whether, the member can continue the chains in the store. */
 record ChainEnds(Recorder.Sources sources) {
-  /**
-   * How many revisions a watch may be behind. For each thousand that etcd sends to such a watch, it
-   * reads all that are left, and applies no write meanwhile. A full backup costs clients less.
-   */
-  private static final long MAX_BEHIND = 100_000;
-
   /** The chain of an older backup than these has ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
@@ -75,12 +70,12 @@ record ChainEnds(Recorder.Sources sources) {
     if (behind > RestoreTime.BUMP / 2) {
       throw ChainRecording.gap(base, reach, "a restore has raised etcd's revision");
     }
-    if (behind > MAX_BEHIND) {
+    if (behind > WatchBacklog.MAX_REVISIONS) {
       throw ChainRecording.gap(
           base,
           reach,
           "etcd is more than %s revisions ahead, and sending them would hold up its clients"
-              .formatted(MAX_BEHIND));
+              .formatted(WatchBacklog.MAX_REVISIONS));
     }
   }
 

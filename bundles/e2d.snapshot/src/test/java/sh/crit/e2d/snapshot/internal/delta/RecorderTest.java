@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -267,20 +269,21 @@ class RecorderTest {
     assertEquals(fresh, bench.chain().base().id());
   }
 
-  @Test
-  void aBacklogOfFewButLargeChangesLeadsToANewBackup() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBacklogOfFewButLargeChangesLeadsToANewBackup(boolean hasFile) throws Exception {
     begin(false);
     Recorder recorder = bench.recorder();
     Path file = dir.resolve("live/data/member/snap/db");
-    recorder.measureBacklogIn(file);
+    recorder.measureBacklogIn(hasFile ? file : dir.resolve("none"));
     String large = "x".repeat(1 << 20);
     long stored = bench.etcd.put("key", large);
     bench.catchUp(recorder);
     recorder.turn(false);
-    for (int i = 0; i < 257; i++) {
+    for (int i = 0; i < 260; i++) {
       bench.etcd.put("key", large);
     }
-    Awaitility.await().until(() -> bench.client.content().changesExceed(file, stored, 257 << 20));
+    Awaitility.await().until(() -> bench.client.content().changesExceed(file, stored, 260 << 20));
     recorder.turn(true);
     assertEquals(1, bench.backupsWanted);
     assertTrue(bench.told.get(bench.told.size() - 1).contains("256 MiB"), bench.told::toString);

@@ -1,0 +1,40 @@
+package sh.crit.e2d.common.etcd;
+
+/**
+ * The past changes that a new watch would ask for. For each thousand revisions that etcd sends, it
+ * loads all that are left into memory, and applies no write meanwhile. Beyond the limits, a full
+ * backup costs its clients less.
+ *
+ * @param revisions by how many etcd is ahead
+ * @param dbInUse how many bytes of its database are not free
+ */
+public record WatchBacklog(long revisions, long dbInUse) {
+  public static final long MAX_REVISIONS = 100_000;
+  public static final long MAX_BYTES = 256 << 20;
+
+  /** More than etcd accepts in one request by default. */
+  private static final long LARGE_REVISION = 2 << 20;
+
+  /** What etcd stores with each change beside its key and value. */
+  private static final long RECORD_BYTES = 128;
+
+  /** The mean size of fewer revisions says little about later ones. */
+  private static final long SAMPLE = 1000;
+
+  /**
+   * Estimates whether they exceed {@link #MAX_BYTES}, which only etcd's file tells exactly. A burst
+   * shows in the growth of the database. Compaction hides that of steady writes, but these are as
+   * large as before.
+   *
+   * @param backupBytes the size of the database in the last backup
+   * @param knownRevisions how many lie between that backup and the backlog
+   * @param knownBytes their size
+   */
+  public boolean seemsTooLarge(long backupBytes, long knownRevisions, long knownBytes) {
+    // Pages may be half empty.
+    long growth = dbInUse - backupBytes - 2 * knownBytes - RECORD_BYTES * knownRevisions;
+    long asBefore = revisions * (knownBytes / Math.max(SAMPLE, knownRevisions));
+    long most = Math.min(dbInUse, revisions * LARGE_REVISION);
+    return Math.min(most, Math.max(growth, asBefore)) > MAX_BYTES;
+  }
+}
