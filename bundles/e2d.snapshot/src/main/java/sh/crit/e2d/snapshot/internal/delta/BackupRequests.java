@@ -83,6 +83,8 @@ final class BackupRequests {
    * temporary.
    */
   void giveUp(String base, String why) {
+    // A large backup outlasts the pause, and needs no second one after it.
+    boolean again = pause.filter(former -> former.subject().equals(base)).isPresent();
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(
         "requesting a new backup, because changes cannot be recorded after the last one: {}", why);
@@ -93,7 +95,7 @@ final class BackupRequests {
     try {
       waiting.start();
     } finally {
-      backupWanted.run();
+      (again ? firstBackup : backupWanted).run();
     }
   }
 

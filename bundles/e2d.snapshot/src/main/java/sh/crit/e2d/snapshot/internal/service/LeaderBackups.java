@@ -82,7 +82,7 @@ final class LeaderBackups {
     schedule.ifPresent(Schedule::soon);
   }
 
-  /** Requests a cluster's first backup, unless that is being made. */
+  /** Requests the backup with which a recording begins, unless one is being made. */
   void first() {
     if (!making) {
       soon();

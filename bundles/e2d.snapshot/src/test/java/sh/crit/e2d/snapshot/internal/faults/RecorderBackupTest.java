@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -211,6 +212,15 @@ class RecorderBackupTest {
 
     assertTrue(world.backupWanted);
     assertEquals(List.of(0L), backlogs);
+
+    AtomicBoolean unlessBegun = new AtomicBoolean();
+    recorder.requestFirstBy(() -> unlessBegun.set(true));
+    world.backupWanted = false;
+    for (int i = 0; i < 100 && !unlessBegun.get(); i++) {
+      record();
+    }
+    assertTrue(unlessBegun.get());
+    assertFalse(world.backupWanted, "a slow backup is not followed by another");
   }
 
   private Optional<Replication.Changes> after(long revision) throws E2dException {
