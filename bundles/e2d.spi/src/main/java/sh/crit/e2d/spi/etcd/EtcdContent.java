@@ -87,10 +87,13 @@ public interface EtcdContent {
   }
 
   /**
-   * Whether the keys and values of the changes after a revision have more than so many bytes. It
-   * reads no more than that from the file of an etcd that may be running, and asks etcd nothing.
+   * Whether the keys and values of the changes between two revisions have more than so many bytes.
+   * It reads about that much from the file of an etcd that may be running, and asks etcd nothing.
+   *
+   * @throws E2dException also if the file lacks most of these changes
    */
-  default boolean changesExceed(Path database, long revision, long bytes) throws E2dException {
+  default boolean changesExceed(Path database, long after, long upTo, long bytes)
+      throws E2dException {
     return false;
   }
 
@@ -105,6 +108,15 @@ public interface EtcdContent {
 
     /** The total size with the hash, which is always known. */
     OptionalLong bytes();
+
+    /**
+     * Whether its member answers from its database within this time. It is asked over the
+     * snapshot's own connection, which needs neither a handshake nor a login. Any thread may call
+     * this.
+     */
+    default boolean memberAnswers(Duration time) {
+      return false;
+    }
 
     /** Any thread may call this, also repeatedly. A reader then fails. */
     @Override

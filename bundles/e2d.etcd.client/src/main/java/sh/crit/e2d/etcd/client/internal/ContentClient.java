@@ -92,12 +92,21 @@ final class ContentClient implements EtcdContent {
   }
 
   @Override
-  public boolean changesExceed(Path database, long revision, long bytes) throws E2dException {
+  public boolean changesExceed(Path database, long after, long upTo, long bytes)
+      throws E2dException {
     AtomicLong sum = new AtomicLong();
     RecordReader records = new RecordReader(database);
+    long last = Math.min(upTo, records.extent().revision());
+    if (upTo - last > last - after) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "etcd.changes",
+          database.toString(),
+          database + " ends at revision " + last);
+    }
     records.oldestFirst(
-        revision + 1,
-        records.extent().revision(),
+        after + 1,
+        last,
         (record, value) -> sum.addAndGet((long) record.key().size() + record.valueSize()) <= bytes);
     return sum.get() > bytes;
   }

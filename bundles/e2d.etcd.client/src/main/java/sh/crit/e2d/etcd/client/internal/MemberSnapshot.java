@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
 
 /** A stream of a member's snapshot. It only reaches its regular end if the snapshot is complete. */
 final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
@@ -73,6 +74,11 @@ final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {
   @Override
   public OptionalLong bytes() {
     return OptionalLong.of(announced);
+  }
+
+  @Override
+  public boolean memberAnswers(Duration time) {
+    return client.reaction(time) == Reaction.ANSWER;
   }
 
   @Override

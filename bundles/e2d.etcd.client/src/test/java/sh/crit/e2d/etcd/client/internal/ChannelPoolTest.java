@@ -368,20 +368,23 @@ class ChannelPoolTest {
   }
 
   @Test
-  void closingEndsTheThread() throws Exception {
+  void closingEndsTheThreads() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     MemberClient toMember = used(url);
+    MaintenanceGrpc.newBlockingStub(channels.openForSnapshot(url, TIME).channel())
+        .status(StatusRequest.getDefaultInstance());
     List<Thread> loops =
         Thread.getAllStackTraces().keySet().stream()
             .filter(
                 thread ->
-                    !before.contains(thread) && thread.getName().startsWith("e2d-etcd-client"))
+                    !before.contains(thread)
+                        && thread.getName().matches("e2d-etcd-(client|bulk).*"))
             .toList();
-    assertEquals(1, loops.size());
+    assertEquals(2, loops.size());
 
     channels.close();
 
     assertTrue(toMember.hasEnded());
-    await().atMost(TIME).until(() -> !loops.get(0).isAlive());
+    await().atMost(TIME).until(() -> loops.stream().noneMatch(Thread::isAlive));
   }
 }

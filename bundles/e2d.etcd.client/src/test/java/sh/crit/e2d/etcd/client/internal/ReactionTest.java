@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.client.internal;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ class ReactionTest {
       etcd.etcdctl("auth", "enable");
       try (Snapshot unread = other.content().snapshot(etcd.clientUrl, LONG)) {
         assertTrue(unread.stream().read() >= 0);
+        assertTrue(unread.memberAnswers(LONG));
         await()
             .atMost(LONG)
             .until(
@@ -71,6 +73,7 @@ class ReactionTest {
                     return client.statistics().reaction(etcd.clientUrl, SHORT) == Reaction.STUCK;
                   }
                 });
+        assertFalse(unread.memberAnswers(SHORT));
       }
       await()
           .atMost(LONG)

@@ -113,6 +113,7 @@ class SnapshotStreamTest {
         // The member has buffered some data that it has not sent.
         assertTrue(metric("grpc_server_msg_sent_total") <= most + 4);
       }
+      assertTrue(snapshot.memberAnswers(TIME));
       assertTrue(snapshot.stream().readAllBytes().length > VALUES * VALUE);
     }
   }

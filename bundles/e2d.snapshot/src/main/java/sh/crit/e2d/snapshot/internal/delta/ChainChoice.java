@@ -128,24 +128,24 @@ final class ChainChoice {
       throw ChainRecording.gap(
           chain.base(),
           chain.reach(),
-          "etcd has more than %s MiB of later changes, and sending them would hold up its clients"
+          "etcd seems to have more than %s MiB of later changes, and sending them would hold up its clients"
               .formatted(WatchBacklog.MAX_BYTES >> 20));
     }
   }
 
   private boolean hasLargeBacklog(Chain chain) throws E2dException {
+    EtcdCluster.MemberStatus now = sources.member().status();
     long reach = chain.reach();
     try {
       if (database.isPresent()) {
         return sources
             .member()
             .content()
-            .changesExceed(database.get(), reach, WatchBacklog.MAX_BYTES);
+            .changesExceed(database.get(), reach, now.revision(), WatchBacklog.MAX_BYTES);
       }
     } catch (E2dException e) {
       LOG.debug("without the member's file, the size of a backlog is estimated", e);
     }
-    EtcdCluster.MemberStatus now = sources.member().status();
     Entry base = chain.base();
     return new WatchBacklog(now.revision() - reach, now.dbInUse())
         .seemsTooLarge(

@@ -43,8 +43,8 @@ final class SnapshotGuard {
   /** Stores take several megabytes at a time, for which a slow line needs a while. */
   private static final Duration STALL = Duration.ofSeconds(30);
 
-  /** etcd tells no status while its database is locked. */
-  private static final Duration BLOCKED = Duration.ofSeconds(4);
+  /** etcd tells no status while its database is locked. It is asked twice for so long. */
+  private static final Duration BLOCKED = Duration.ofSeconds(2);
 
   private static final long MIN_GROWTH = 64 << 20;
 
@@ -172,8 +172,9 @@ final class SnapshotGuard {
           ? Optional.of("its database grows while it waits for the slow store" + remedy())
           : Optional.empty();
     } catch (E2dException e) {
-      // A refusal shows that the member is at work.
-      return e.code() == ErrorCode.UNREACHABLE
+      // A refusal shows that the member is at work. On a busy machine, the time may have
+      // gone into this node's own TLS handshake.
+      return e.code() == ErrorCode.UNREACHABLE && !snapshot.memberAnswers(BLOCKED)
           ? Optional.of(
               "etcd does not answer, as when a defragmentation waits for the backup; try again afterwards")
           : Optional.empty();

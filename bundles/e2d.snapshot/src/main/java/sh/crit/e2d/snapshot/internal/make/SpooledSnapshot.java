@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +54,11 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   @Override
   public OptionalLong bytes() {
     return source.bytes();
+  }
+
+  @Override
+  public boolean memberAnswers(Duration time) {
+    return source.memberAnswers(time);
   }
 
   /** Returns how many bytes the member has yet to send; 0 when it is released. */

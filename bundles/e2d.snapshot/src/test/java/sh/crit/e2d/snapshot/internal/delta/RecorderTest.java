@@ -271,11 +271,11 @@ class RecorderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aBacklogOfFewButLargeChangesLeadsToANewBackup(boolean hasFile) throws Exception {
+  void aBacklogOfFewButLargeChangesLeadsToANewBackup(boolean staleFile) throws Exception {
     begin(false);
     Recorder recorder = bench.recorder();
     Path file = dir.resolve("live/data/member/snap/db");
-    recorder.measureBacklogIn(hasFile ? file : dir.resolve("none"));
+    recorder.measureBacklogIn(staleFile ? Files.copy(file, dir.resolve("stale")) : file);
     String large = "x".repeat(1 << 20);
     long stored = bench.etcd.put("key", large);
     bench.catchUp(recorder);
@@ -283,7 +283,8 @@ class RecorderTest {
     for (int i = 0; i < 260; i++) {
       bench.etcd.put("key", large);
     }
-    Awaitility.await().until(() -> bench.client.content().changesExceed(file, stored, 260 << 20));
+    await()
+        .until(() -> bench.client.content().changesExceed(file, stored, stored + 260, 260 << 20));
     recorder.turn(true);
     assertEquals(1, bench.backupsWanted);
     assertTrue(bench.told.get(bench.told.size() - 1).contains("256 MiB"), bench.told::toString);

@@ -41,6 +41,7 @@ class SnapshotGuardTest {
 
   private final class Sender extends FilterInputStream implements EtcdContent.Snapshot {
     volatile boolean closed;
+    boolean answers;
     Runnable meanwhile = () -> {};
 
     Sender() {
@@ -64,6 +65,11 @@ class SnapshotGuardTest {
     @Override
     public OptionalLong bytes() {
       return OptionalLong.of(database.length);
+    }
+
+    @Override
+    public boolean memberAnswers(Duration time) {
+      return answers;
     }
 
     @Override
@@ -163,13 +169,18 @@ class SnapshotGuardTest {
   }
 
   @Test
-  void aSlowBackupGivesWayToAMemberThatStandsStill() throws IOException {
+  void aSlowBackupGivesWayOnlyToAMemberThatStandsStill() throws IOException {
     spare = 0;
     inUse =
         () -> {
           throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer");
         };
-    pass(2, 1000);
+    member.answers = true;
+    pass(10, 1000);
+    assertFalse(member.closed);
+
+    member.answers = false;
+    pass(1, 1000);
     assertFails("defragmentation");
   }
 
