@@ -15,6 +15,7 @@ import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
@@ -66,6 +67,7 @@ public final class OrderBench {
   public boolean unused;
   public boolean running;
   public boolean securedGossip = true;
+  public MachineNotice notice = MachineNotice.NONE;
 
   /** How etcd ended when it was last started, and when it was started again. */
   public Optional<EtcdExit> lastExit = Optional.empty();
@@ -104,7 +106,7 @@ public final class OrderBench {
         etcds,
         lock,
         new Heard(),
-        List::of,
+        new BenchDiscovery(notice),
         new Memory(),
         backups,
         preChangeBackup,

@@ -91,7 +91,7 @@ public final class SpaceMaintenance {
       seen.get().cluster().value().ifPresent(now -> turnover.note(now, control.nanos()));
       boolean free = seen.get().state().rewind().isEmpty();
       if (free && seen.get().state().stance() == Stance.ACTIVE) {
-        act(own);
+        act(own, seen.get().peers().platform().tenure(control.config().gossip()).ends());
       }
     } catch (E2dException e) {
       LOG.debug("the space in etcd's database cannot be looked after now: {}", e.getMessage());
@@ -126,7 +126,8 @@ public final class SpaceMaintenance {
     view = Optional.of(new SpaceView(own.dbSize(), own.dbInUse(), own.dbQuota(), full));
   }
 
-  private void act(MemberStatus own) throws E2dException {
+  /** A member whose machine is leaving needs the time that is left to hand over its seat. */
+  private void act(MemberStatus own, boolean leaving) throws E2dException {
     boolean full = NodeControl.isFull(own);
     long now = parts.scheduler().nanos();
     DatabaseFile file = NodeControl.file(own);
@@ -138,7 +139,8 @@ public final class SpaceMaintenance {
       fragmentedNanos = Optional.of(now);
     }
     boolean rested = attemptNanos.filter(at -> now - at < file.pause(full).toNanos()).isEmpty();
-    boolean due = rested && wantsDefragmentation(own) && !waitsForRoom(file, full);
+    boolean due =
+        rested && (full || !leaving) && wantsDefragmentation(own) && !waitsForRoom(file, full);
     planned = planned.filter(line -> due);
     if (!due && !full) {
       return;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.DatabaseFile;
@@ -87,6 +88,15 @@ class SpaceMaintenanceTest {
     bench.etcds.problems = FULL;
     bench.spaceKeeper().maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
+  }
+
+  @Test
+  void aMachineThatIsAboutToGoDefragmentsOnlyAFullDatabase() {
+    bench.notice = MachineNotice.TERMINATION;
+    assertEquals(List.of(), defragmented());
+
+    bench.etcds.problems = FULL;
+    assertEquals(List.of(1L), defragmented());
   }
 
   @Test
