@@ -43,8 +43,11 @@ final class SnapshotGuard {
   /** Stores take several megabytes at a time, for which a slow line needs a while. */
   private static final Duration STALL = Duration.ofSeconds(30);
 
-  /** etcd tells no status while its database is locked. It is asked twice for so long. */
-  private static final Duration BLOCKED = Duration.ofSeconds(2);
+  /** A member that tells no status for so long is asked again, over the snapshot's connection. */
+  private static final Duration SUSPECT = Duration.ofSeconds(2);
+
+  /** If that takes so long, its database is locked. A member that is only busy is quicker. */
+  private static final Duration BLOCKED = Duration.ofSeconds(4);
 
   private static final long MIN_GROWTH = 64 << 20;
 
@@ -92,7 +95,7 @@ final class SnapshotGuard {
     SnapshotGuard guard =
         new SnapshotGuard(
             snapshot,
-            () -> member.cluster().status(endpoint, BLOCKED).dbInUse(),
+            () -> member.cluster().status(endpoint, SUSPECT).dbInUse(),
             new Room(
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),

@@ -41,7 +41,7 @@ class SnapshotGuardTest {
 
   private final class Sender extends FilterInputStream implements EtcdContent.Snapshot {
     volatile boolean closed;
-    boolean answers;
+    Duration delay = Duration.ZERO;
     Runnable meanwhile = () -> {};
 
     Sender() {
@@ -69,7 +69,7 @@ class SnapshotGuardTest {
 
     @Override
     public boolean memberAnswers(Duration time) {
-      return answers;
+      return delay.compareTo(time) < 0;
     }
 
     @Override
@@ -175,11 +175,11 @@ class SnapshotGuardTest {
         () -> {
           throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer");
         };
-    member.answers = true;
+    member.delay = Duration.ofSeconds(3);
     pass(10, 1000);
     assertFalse(member.closed);
 
-    member.answers = false;
+    member.delay = Duration.ofSeconds(5);
     pass(1, 1000);
     assertFails("defragmentation");
   }
