@@ -158,7 +158,8 @@ final class Undeleter implements Undeletions, AutoCloseable {
       reading.close();
       LiveKeys.pause(COMMIT);
     }
-    throw Undeletion.refused("this node's etcd is behind the cluster; try another node");
+    throw Undeletion.refused(
+        "this node is behind the cluster; try another node, or on a companion make a backup first");
   }
 
   private List<String> run(KeptPlan plan, Review review, Target target, Consumer<String> progress)

@@ -42,6 +42,7 @@ import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.DatabaseRecords;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.storage.file.internal.FileStorage;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
@@ -245,6 +246,14 @@ public final class PastBench implements AutoCloseable {
     return HexId.format(etcd.status().clusterId());
   }
 
+  public StoredHistory history() {
+    return node().history();
+  }
+
+  public EtcdChanges changes() {
+    return client.changes();
+  }
+
   public Past past() {
     return progress -> open();
   }
@@ -259,7 +268,7 @@ public final class PastBench implements AutoCloseable {
     return PastReading.open(
         new PastSources.Node(
             member,
-            hasStore ? Optional.of(node().history()) : Optional.empty(),
+            hasStore ? Optional.of(history()) : Optional.empty(),
             cluster(),
             followed,
             new ScratchDirectory(files().past(), path -> free)),

@@ -481,4 +481,15 @@ class UndeleterTest {
       }
     }
   }
+
+  @Test
+  void aNodeThatLacksTheLatestChangesDoesNotChooseAnOlderDeletion() {
+    write("stale=1", "stale");
+    Undelete order = new Undelete("stale", "", "", "", false, "", false);
+    Undeletions.Target ahead = new Undeletions.Target(1, revision() + 100, urls, room);
+    assertSays(
+        "behind the cluster",
+        assertThrows(E2dException.class, () -> undeleter.prepare(order, false, ahead, progress))
+            .getMessage());
+  }
 }
