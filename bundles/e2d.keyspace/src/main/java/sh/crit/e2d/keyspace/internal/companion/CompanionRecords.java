@@ -54,7 +54,7 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
 
   private volatile boolean readsFile;
   private volatile Optional<String> fileProblem = Optional.empty();
-  private volatile String copyProblem = "it is being unpacked";
+  private volatile Optional<String> copyProblem = Optional.empty();
 
   /** Asks the cluster. */
   interface Look {
@@ -83,13 +83,19 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
       return false;
     }
     if (now.isEmpty()) {
-      copyProblem = "no member has answered yet; e2d status tells why";
+      copyProblem = Optional.of("no member has answered yet; e2d status tells why");
     }
     try {
-      return now.isPresent() && history.isPresent() && keeper.turn(history.get(), now.get());
+      Optional<BackupCopy> before = keeper.copy();
+      boolean follows =
+          now.isPresent() && history.isPresent() && keeper.turn(history.get(), now.get());
+      if (follows || !keeper.copy().equals(before)) {
+        copyProblem = Optional.empty();
+      }
+      return follows;
     } catch (E2dException e) {
       LOG.debug("the copy of the backup is not up to date", e);
-      copyProblem = e.getMessage();
+      copyProblem = Optional.of(e.getMessage());
       return false;
     }
   }
@@ -161,7 +167,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
       return fileProblem.map(why -> "this answer is from a member that is behind: " + why).stream()
           .toList();
     }
-    return keeper.copy().map(this::age).stream().toList();
+    String cause = copyProblem.map(why -> "; later changes could not be read: " + why).orElse("");
+    return keeper.copy().map(copy -> age(copy) + cause).stream().toList();
   }
 
   private String age(BackupCopy copy) {
@@ -185,7 +192,8 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
                     ErrorCode.NOT_FOUND,
                     "past.open",
                     "",
-                    "this node answers from its last backup, which is not ready: " + copyProblem));
+                    "this node answers from its last backup, which is not ready: "
+                        + copyProblem.orElse("it is being unpacked")));
   }
 
   @Override

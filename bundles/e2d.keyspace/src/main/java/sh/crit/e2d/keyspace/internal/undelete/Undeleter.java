@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.KeyNames;
@@ -150,16 +151,20 @@ final class Undeleter implements Undeletions, AutoCloseable {
 
   /** A history without the newest deletion would lead to an older one. */
   private Past.Reading upTo(long revision, Consumer<String> progress) throws E2dException {
+    List<String> notes = List.of();
     for (int commit = 0; commit < MAX_COMMITS; commit++) {
       Past.Reading reading = past.open(progress);
       if (reading.latest() >= revision) {
         return reading;
       }
+      notes = reading.notes();
       reading.close();
       LiveKeys.pause(COMMIT);
     }
     throw Undeletion.refused(
-        "this node is behind the cluster; try another node, or on a companion make a backup first");
+        "this node is behind the cluster"
+            + notes.stream().map(note -> "; " + note).collect(Collectors.joining())
+            + ". Try another node. On a companion, run e2d snapshot once, and try again in a few minutes, when it has unpacked that backup");
   }
 
   private List<String> run(KeptPlan plan, Review review, Target target, Consumer<String> progress)

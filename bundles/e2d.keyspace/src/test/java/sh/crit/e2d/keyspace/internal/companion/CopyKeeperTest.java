@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.keyspace.internal.past.PastBench;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -23,19 +24,13 @@ class CopyKeeperTest {
   @Test
   void aLargeBacklogIsTakenFromTheNextBackupAndNotFromEtcd(@TempDir Path dir) throws Exception {
     try (PastBench bench = new PastBench(dir);
-        CopyKeeper keeper =
-            new CopyKeeper(
-                RecordReader::new,
-                bench.changes(),
-                dir.resolve("copy"),
-                Instant::now,
-                this::tick)) {
+        CopyKeeper keeper = keeper(bench, dir)) {
       long first = bench.write("a=1");
       bench.backUp();
       for (int i = 0; i < 130; i++) {
         bench.write("a=" + i);
       }
-      assertFalse(turn(bench, keeper), "it does not watch");
+      assertFalse(keeper.turn(bench.history(), grown(bench)), "it does not watch");
       assertEquals(first, keeper.copy().orElseThrow().revision());
 
       String next = bench.backUp();
@@ -45,11 +40,50 @@ class CopyKeeperTest {
           .pollInSameThread()
           .untilAsserted(
               () -> {
-                assertTrue(turn(bench, keeper), "it watches");
+                assertTrue(keeper.turn(bench.history(), grown(bench)), "it watches");
                 assertEquals(last, keeper.copy().orElseThrow().revision());
               });
       assertEquals(next, keeper.copy().orElseThrow().backup().id());
     }
+  }
+
+  @Test
+  void aStaleCopyTellsItsCauseUntilANewBackupReplacesIt(@TempDir Path dir) throws Exception {
+    try (PastBench bench = new PastBench(dir);
+        CompanionRecords records =
+            new CompanionRecords(
+                Optional.empty(),
+                RecordReader::new,
+                keeper(bench, dir),
+                () -> Optional.of(grown(bench)),
+                Instant::now)) {
+      bench.write("a=1");
+      bench.backUp();
+      bench.write("b=1", "b=2");
+      bench.compact();
+      long deletion = bench.write("a");
+      turnUntil(bench, records, () -> records.notes().toString().contains("compacted"));
+
+      bench.backUp();
+      turnUntil(bench, records, () -> records.extent().revision() == deletion);
+      assertFalse(records.notes().toString().contains("compacted"), records.notes()::toString);
+    }
+  }
+
+  private static void turnUntil(PastBench bench, CompanionRecords records, Callable<Boolean> done) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInSameThread()
+        .until(
+            () -> {
+              records.turn(Optional.of(bench.history()));
+              return done.call();
+            });
+  }
+
+  private CopyKeeper keeper(PastBench bench, Path dir) {
+    return new CopyKeeper(
+        RecordReader::new, bench.changes(), dir.resolve("copy"), Instant::now, this::tick);
   }
 
   private long tick() {
@@ -57,17 +91,10 @@ class CopyKeeperTest {
     return nanos;
   }
 
-  /** Takes a turn in which the database seems to have grown by a gigabyte. */
-  private static boolean turn(PastBench bench, CopyKeeper keeper) throws E2dException {
+  /** The cluster with a database that seems to have grown by a gigabyte. */
+  private static CopyKeeper.Present grown(PastBench bench) {
     RealEtcd.Status now = bench.etcd.status();
-    return keeper.turn(
-        bench.history(),
-        new CopyKeeper.Present(
-            now.clusterId(),
-            bench.etcd.clientUrl,
-            now.memberId(),
-            now.revision(),
-            GIB,
-            Instant.now()));
+    return new CopyKeeper.Present(
+        now.clusterId(), bench.etcd.clientUrl, now.memberId(), now.revision(), GIB, Instant.now());
   }
 }
