@@ -90,7 +90,8 @@ configure() { # size, further lines
 homes=()
 e2d() { "${homes[$1]:-$home}/bin/e2d" "${@:2}" -c "$work/node$1.yaml"; } # node, command
 
-run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" >"$work/appliance$1.log" 2>&1 & } # node
+# The log is emptied before the fork, so that the caller cannot read that of the former run.
+run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" & } >"$work/appliance$1.log" 2>&1 # node
 
 launch() { # nodes
   local n
