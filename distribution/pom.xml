@@ -157,13 +157,13 @@
             <phase>prepare-package</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <skip>${e2d.etcd.newer.skip}</skip>
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/add-etcd</argument>
                 <argument>${project.build.directory}/e2d-${project.version}</argument>
                 <argument>${etcd.newer.version}</argument>
                 <argument>${etcd.older.version}</argument>
+                <argument>${e2d.etcd.newer.skip}</argument>
               </arguments>
             </configuration>
           </execution>
