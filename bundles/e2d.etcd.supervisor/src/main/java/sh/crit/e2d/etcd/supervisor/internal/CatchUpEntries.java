@@ -57,6 +57,7 @@ final class CatchUpEntries {
     long fitting = count(quota(settings), limit, entryBytes);
     return ProcessHandle.of(pid)
         .map(ProcessInfo::of)
+        .filter(etcd -> limit > 0)
         .filter(etcd -> etcd.heldBytes() > limit / 3 && kept(etcd) >= 2 * fitting)
         .map(etcd -> "with fewer snapshot-catchup-entries, because large writes fill its memory");
   }

@@ -199,6 +199,7 @@ class EtcdArgumentsTest {
       Files.createFile(log.resolve("%016x-%016x.wal".formatted(1, 640)));
       assertTrue(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 1).isPresent());
       assertFalse(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 1 << 30).isPresent());
+      assertFalse(CatchUpEntries.excess(etcd.pid(), node.settings(), () -> 0).isPresent());
 
       // A recovery raises the index.
       Files.createFile(log.resolve("%016x-%016x.wal".formatted(2, 1L << 40)));
