@@ -44,7 +44,7 @@ final class AbandonedFiles {
   }
 
   /** Creates and locks an incomplete file. */
-  static FileChannel begin(Path part) throws IOException {
+  static FileChannel begin(Path root, Path part) throws IOException {
     FileChannel channel =
         FileChannel.open(
             part,
@@ -52,6 +52,7 @@ final class AbandonedFiles {
             Permissions.OWNER_FILE);
     OWN.add(part);
     try {
+      GroupAccess.grant(root, part);
       channel.lock();
       return channel;
     } catch (IOException e) {

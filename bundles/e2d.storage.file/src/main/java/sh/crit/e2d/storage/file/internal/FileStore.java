@@ -84,6 +84,7 @@ final class FileStore implements Store {
       found = true;
       return;
     }
+    requireSearchable();
     Path above = root.getParent();
     if (found
         || disk.isPresent()
@@ -105,6 +106,15 @@ final class FileStore implements Store {
               + disk.map(place -> "; mount the disk of " + place)
                   .orElse(
                       "; mount the disk that it is on, or create it with the backups that it had"));
+    }
+  }
+
+  /** A directory that e2d may not enter would look like a missing disk. */
+  private void requireSearchable() throws E2dException {
+    for (Path above = root.getParent(); above != null; above = above.getParent()) {
+      if (Files.isDirectory(above) && !Files.isExecutable(above)) {
+        throw unusable(root.resolve(newest), FileStoreErrors.denial(above));
+      }
     }
   }
 

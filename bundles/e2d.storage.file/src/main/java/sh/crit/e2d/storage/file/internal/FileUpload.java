@@ -51,14 +51,14 @@ final class FileUpload implements Upload {
       throws E2dException {
     Path part = AbandonedFiles.name(target, UUID.randomUUID());
     try {
-      makeDirectories(target.getParent());
+      makeDirectories(root, target.getParent());
       // Under the lock, because an unlocked part looks like that of an ended writer.
       FileChannel channel =
           StoreLock.holding(
               root,
               () -> {
                 AbandonedFiles.sweep(target.getParent());
-                return AbandonedFiles.begin(part);
+                return AbandonedFiles.begin(root, part);
               });
       return new FileUpload(store, root, target, part, channel, ended);
     } catch (IOException e) {
@@ -66,14 +66,15 @@ final class FileUpload implements Upload {
     }
   }
 
-  /** Creates a directory and its parents, for the owner alone, with durable entries. */
-  private static void makeDirectories(Path directory) throws IOException {
+  /** Creates a directory and its parents, with durable entries. */
+  private static void makeDirectories(Path root, Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }
     Path parent = directory.getParent();
-    makeDirectories(parent);
+    makeDirectories(root, parent);
     Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
+    GroupAccess.grant(root, directory);
     DurableFile.sync(parent);
   }
 

@@ -50,6 +50,7 @@ final class StoreLock {
   private static void createForOwner(Path root) {
     try {
       Path file = Files.createFile(root.resolve(FILE));
+      GroupAccess.grant(root, file);
       Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
           .setOwner(Files.getOwner(root));
     } catch (IOException e) {

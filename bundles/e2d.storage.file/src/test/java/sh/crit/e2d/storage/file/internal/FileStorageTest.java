@@ -348,4 +348,49 @@ class FileStorageTest {
     assertTrue(Files.isDirectory(backups.resolve("one/inner")));
     assertEquals(List.of(), hidden());
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2770, 2770, 660",
+    "2777, 2770, 660",
+    "2750, 2750, 640",
+    "2700, 2700, 600",
+    "777, 700, 600"
+  })
+  void onlyASetgidDirectorySharesItsEntries(String given, String directory, String file)
+      throws Exception {
+    Files.setAttribute(backups, "unix:mode", Integer.parseInt(given, 8));
+    open(backups.resolve("new"));
+    try (Upload upload = store.write("history/one")) {
+      upload.complete(Condition.NONE);
+    }
+
+    assertEquals(directory, mode("new"));
+    assertEquals(directory, mode("new/history"));
+    assertEquals(file, mode("new/history/one"));
+  }
+
+  @Test
+  void aDirectoryThatLostTheSetgidBitIsStillShared() throws Exception {
+    if (Files.getAttribute(backups, "unix:uid").equals(0)) {
+      Files.setAttribute(backups, "unix:gid", 4711);
+    }
+    Files.setAttribute(backups, "unix:mode", 02770);
+    open(Files.setAttribute(Files.createDirectory(backups.resolve("new")), "unix:mode", 0770));
+    try (Upload upload = store.write("one")) {
+      upload.complete(Condition.NONE);
+    }
+
+    for (String name : List.of("new/one", "new/.e2d-store.lock")) {
+      assertEquals("660", mode(name));
+      assertEquals(
+          Files.getAttribute(backups, "unix:gid"),
+          Files.getAttribute(backups.resolve(name), "unix:gid"));
+    }
+  }
+
+  private String mode(String name) throws Exception {
+    return Integer.toOctalString(
+        (Integer) Files.getAttribute(backups.resolve(name), "unix:mode") & 07777);
+  }
 }
