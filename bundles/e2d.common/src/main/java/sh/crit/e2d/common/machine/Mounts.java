@@ -44,10 +44,20 @@ public record Mounts(Path table, List<Path> units, Path mounted, List<Path> usua
    * @param further disks that are expected although the machine does not list them
    */
   public Optional<ListedDisk> missingAbove(List<Path> paths, List<ListedDisk> further) {
-    List<ListedDisk> listed = new ArrayList<>(ListedDisk.inTable(table));
-    units.forEach(directory -> listed.addAll(ListedDisk.inUnits(directory)));
+    List<ListedDisk> listed = listed();
     listed.addAll(further);
     return paths.stream().flatMap(path -> missing(path, listed).stream()).findFirst();
+  }
+
+  /** Whether the machine's tables list a disk at a mount point. */
+  public boolean lists(Path place) {
+    return listed().stream().anyMatch(disk -> disk.place().equals(place));
+  }
+
+  private List<ListedDisk> listed() {
+    List<ListedDisk> listed = new ArrayList<>(ListedDisk.inTable(table));
+    units.forEach(directory -> listed.addAll(ListedDisk.inUnits(directory)));
+    return listed;
   }
 
   private Optional<ListedDisk> missing(Path path, List<ListedDisk> listed) {

@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
 
 /** The tables are files of the test. */
@@ -48,6 +52,7 @@ class DataDisksTest {
   private void writeData() throws IOException {
     Files.createDirectories(files.database().getParent());
     Files.writeString(files.database(), "data");
+    Files.writeString(Files.createDirectories(files.member().resolve("wal")).resolve("0.wal"), "");
   }
 
   @ParameterizedTest
@@ -90,5 +95,37 @@ class DataDisksTest {
     disks.remember();
     Files.delete(files.database());
     assertEquals(Optional.empty(), disks.awaited());
+  }
+
+  @Test
+  void anOldCopyUnderAHandMountedDiskIsNotTheData() throws IOException {
+    writeData();
+    mount(files.dataDir());
+    disks.remember();
+    Path note = dir.resolve("run").toFile().listFiles()[0].toPath();
+    Files.setLastModifiedTime(note, FileTime.from(Instant.now().plusSeconds(60)));
+    Files.writeString(mounts.mounted(), ROOT);
+
+    assertTrue(disks.awaited().isPresent());
+  }
+
+  @Test
+  void warnsUnlessATableOrANoteOnAnotherDiskListsTheDisk() throws IOException {
+    Path disk = dir.resolve("disk");
+    Path unwritable = Files.createFile(dir.resolve("file"));
+    List<Path> directories = new ArrayList<>(List.of(unwritable, disk.resolve("home")));
+    disks = new DataDisks(new NodeFiles(disk.resolve("data")), mounts, () -> directories);
+    assertEquals(Optional.empty(), disks.writeNote());
+
+    mount(disk);
+    assertTrue(disks.writeNote().orElseThrow().contains("the disk at " + disk));
+
+    Files.writeString(mounts.table(), ListedDisk.line(disk));
+    assertEquals(Optional.empty(), disks.writeNote());
+
+    Files.delete(mounts.table());
+    directories.add(dir.resolve("service"));
+    assertEquals(Optional.empty(), disks.writeNote());
+    assertTrue(Files.exists(dir.resolve("service")));
   }
 }
