@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.spi.notice.WarningSource;
 
 /**
@@ -63,7 +64,7 @@ final class BundleSchedule implements WarningSource {
       failed(e.getMessage(), e);
     } catch (RuntimeException | LinkageError | VirtualMachineError e) {
       // Storage plugins are called here; what they throw must not end the schedule.
-      failed(e.toString(), e);
+      failed(JavaInstallation.describe(e), e);
     } finally {
       working = null;
     }

@@ -30,6 +30,7 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.ViewJson;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
 import sh.crit.e2d.spi.notice.RecentLog;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
@@ -145,7 +146,8 @@ final class OwnShare implements AutoCloseable {
       throw failure(
           e.getCause() instanceof E2dException told
               ? told.getMessage()
-              : "failed with " + e.getCause().getClass().getName(),
+              : JavaInstallation.explain(e)
+                  .orElse("failed with " + e.getCause().getClass().getName()),
           e);
     } catch (TimeoutException | RejectedExecutionException e) {
       throw failure("could not be read within " + seconds + " s", e);

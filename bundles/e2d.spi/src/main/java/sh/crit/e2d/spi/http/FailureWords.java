@@ -3,6 +3,7 @@ package sh.crit.e2d.spi.http;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import sh.crit.e2d.common.process.JavaInstallation;
 
 /** Words for failed connections. */
 final class FailureWords {
@@ -19,6 +20,7 @@ final class FailureWords {
       }
     }
     String kind = failure.getClass().getSimpleName().replaceAll("Exception$", "");
-    return failure.getMessage() == null ? kind : Reply.line(failure.getMessage());
+    return JavaInstallation.explain(failure)
+        .orElse(failure.getMessage() == null ? kind : Reply.line(failure.getMessage()));
   }
 }

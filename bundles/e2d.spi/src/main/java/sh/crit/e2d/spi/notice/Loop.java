@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.osgi.annotation.versioning.ConsumerType;
+import sh.crit.e2d.common.process.JavaInstallation;
 
 /**
  * Work that is done in turns for as long as its bundle runs. Nothing that a turn throws ends the
@@ -312,8 +313,10 @@ public final class Loop implements AutoCloseable {
   private void failed(Throwable e) {
     try {
       Failures before = failures;
-      failures = new Failures(before == null ? 1 : before.count() + 1, e.toString());
-      log.accept(name + " has failed; it will be tried again", e);
+      failures =
+          new Failures(before == null ? 1 : before.count() + 1, JavaInstallation.describe(e));
+      log.accept(
+          name + " has failed; " + JavaInstallation.explain(e).orElse("it will be tried again"), e);
     } catch (Throwable withoutMemory) {
       // The line is lost. If the cause lasts, a later turn reports it.
       LockSupport.parkNanos(WITHOUT_MEMORY_NANOS);

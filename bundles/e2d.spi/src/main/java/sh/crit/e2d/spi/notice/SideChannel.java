@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.osgi.annotation.versioning.ConsumerType;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
@@ -146,7 +147,7 @@ public final class SideChannel implements WarningSource {
     } catch (IOException e) {
       return e.getMessage() == null ? e.toString() : e.getMessage();
     } catch (RuntimeException | Error e) {
-      return e.toString();
+      return JavaInstallation.describe(e);
     }
   }
 

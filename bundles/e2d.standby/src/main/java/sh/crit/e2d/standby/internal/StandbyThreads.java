@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.standby.internal.state.StandbyStore;
 
 /** The real threads and waits of a node. Once this is closed, calls and pauses are CANCELLED. */
@@ -51,7 +52,11 @@ final class StandbyThreads implements StandbyStore.Timer, AutoCloseable {
       throw e.getCause() instanceof E2dException known
           ? known
           : new E2dException(
-              ErrorCode.FAILED, "standby", subject, subject + ": " + e.getCause(), e);
+              ErrorCode.FAILED,
+              "standby",
+              subject,
+              subject + ": " + JavaInstallation.describe(e.getCause()),
+              e);
     } catch (TimeoutException e) {
       throw new E2dException(ErrorCode.UNREACHABLE, "standby", subject, subject + " " + late, e);
     } catch (InterruptedException e) {

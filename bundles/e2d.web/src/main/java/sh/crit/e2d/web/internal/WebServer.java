@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /**
@@ -133,7 +134,11 @@ final class WebServer implements AutoCloseable {
           key,
           new HostPort(server.getAddress().getHostString(), server.getAddress().getPort()));
     } catch (IOException | RuntimeException | Error e) {
-      String now = key + ": " + e.getMessage() + ", so nothing is served there; retrying";
+      String now =
+          key
+              + ": "
+              + JavaInstallation.explain(e).orElse(e.getMessage())
+              + ", so nothing is served there; retrying";
       if (problem.isEmpty()) {
         LOG.warn("{}", now);
       }

@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.util.concurrent.CompletableFuture;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.process.JavaInstallation;
 
 /** Describes a failure in one line. */
 final class EngineErrors {
@@ -17,7 +18,9 @@ final class EngineErrors {
 
   /** A step that runs out of memory has failed like any other, and is tried again. */
   static Exception failure(Throwable thrown) {
-    return thrown instanceof Exception exception ? exception : new IllegalStateException(thrown);
+    return thrown instanceof Exception exception
+        ? exception
+        : new IllegalStateException(JavaInstallation.describe(thrown), thrown);
   }
 
   static ErrorCode code(Exception failure) {

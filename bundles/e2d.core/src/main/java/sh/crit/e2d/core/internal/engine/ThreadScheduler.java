@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.spi.notice.Loop;
 
 /** Real time and real threads: one decision thread, and a few for blocking work. */
@@ -115,8 +116,8 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     } catch (Error e) {
       // For example, a bundle that is being replaced, or an answer too large for the heap. The
       // caller must get the failure, or it would wait forever.
-      LOG.error("{} failed", name, e);
-      return new Result<>(null, new IllegalStateException(e));
+      LOG.error("{} failed: {}", name, JavaInstallation.describe(e), e);
+      return new Result<>(null, EngineErrors.failure(e));
     }
   }
 

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
@@ -149,7 +150,8 @@ final class ProviderHandle {
       if (e.getCause() instanceof E2dException known) {
         throw known;
       }
-      throw failure(ErrorCode.FAILED, "failed: " + e.getCause(), e.getCause());
+      throw failure(
+          ErrorCode.FAILED, "failed: " + JavaInstallation.describe(e.getCause()), e.getCause());
     } finally {
       // After a timeout the answer is not needed any more.
       question.cancel(true);

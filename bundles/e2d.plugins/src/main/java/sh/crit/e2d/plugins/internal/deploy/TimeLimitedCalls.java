@@ -10,6 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
@@ -88,7 +89,7 @@ final class TimeLimitedCalls {
       Throwable cause = e.getCause();
       throw cause instanceof BundleException known
           ? known
-          : new BundleException(String.valueOf(cause), cause);
+          : new BundleException(JavaInstallation.describe(cause), cause);
     }
   }
 

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.spi.notice.Loop;
@@ -283,7 +284,7 @@ public final class Alerter {
       problem = receiver.deliver(alert, ended);
     } catch (RuntimeException | Error e) {
       // Its message might contain the receiver's secret.
-      problem = "failed with " + e.getClass().getSimpleName();
+      problem = JavaInstallation.explain(e).orElse("failed with " + e.getClass().getSimpleName());
     }
     note(receiver.key(), problem);
     return new DeliveryView(receiver.key(), problem);

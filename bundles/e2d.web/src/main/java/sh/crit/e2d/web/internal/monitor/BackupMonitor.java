@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.process.JavaInstallation;
 
 /**
  * Compares the backups in the store with what the interval promises. A cluster without writes gets
@@ -243,7 +244,10 @@ final class BackupMonitor {
           try {
             contents = new Contents(snapshots.list().stream().limit(MAX_SHOWN).toList(), "");
           } catch (E2dException | RuntimeException | Error e) {
-            contents = new Contents(contents.backups(), String.valueOf(e.getMessage()));
+            contents =
+                new Contents(
+                    contents.backups(),
+                    JavaInstallation.explain(e).orElse(String.valueOf(e.getMessage())));
           }
           answered = Optional.of(now);
           reading = false;

@@ -1,0 +1,54 @@
+package sh.crit.e2d.common.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Detects that an update has removed or replaced the Java that runs this process. Java reads some
+ * of its files only at their first use, and throws an error that names no cause if they are gone.
+ */
+public final class JavaInstallation {
+  private JavaInstallation() {}
+
+  /** The cause and the remedy in one line; empty while Java is in place. */
+  public static Optional<String> warning() {
+    Path home = Path.of(System.getProperty("java.home"));
+    return isReplaced(home)
+        ? Optional.of(
+            "the Java in %s was removed or replaced while e2d ran; restart only e2d with e2d detach (without systemd, then e2d start), and etcd keeps serving"
+                .formatted(home))
+        : Optional.empty();
+  }
+
+  /**
+   * Describes an unexpected failure, which is attributed to a replaced Java if that can cause it.
+   */
+  public static String describe(Throwable failure) {
+    return explain(failure).orElseGet(failure::toString);
+  }
+
+  /** Returns the warning if a replaced Java explains the failure. */
+  public static Optional<String> explain(Throwable failure) {
+    boolean loading =
+        Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .limit(20)
+            .anyMatch(cause -> cause instanceof Error && !(cause instanceof OutOfMemoryError));
+    return loading ? warning() : Optional.empty();
+  }
+
+  /** The kernel's link follows a program that is renamed, and marks one that is deleted. */
+  private static boolean isReplaced(Path home) {
+    try {
+      Path running = Files.readSymbolicLink(Path.of("/proc/self/exe"));
+      Path installed = home.resolve("bin/java");
+      return running.getFileName().toString().startsWith("java")
+          && (Files.notExists(installed) || !running.equals(installed.toRealPath()));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
