@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -37,6 +38,9 @@ import sh.crit.e2d.common.text.WaitingState;
 final class EtcdRunningRules {
   /** An etcd that was started this recently is still starting, not failing. */
   private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final Pattern LATE =
+      Pattern.compile("no answer in time|timed out|deadline exceeded|is outdated|not checked yet");
 
   private EtcdRunningRules() {}
 
@@ -247,6 +251,13 @@ final class EtcdRunningRules {
   private static Decision awaitQuorum(RuleContext context) {
     long runs = context.nowNanos() - context.etcd().process().sinceNanos();
     boolean young = runs < STARTING_NANOS;
+    if (!young && isUnanswered(context)) {
+      return new DecisionBuilder(context, Situation.NO_QUORUM)
+          .wait(
+              NodeStatus.DEGRADED,
+              "etcd runs, but has not answered in time; this node changes nothing",
+              List.of(WaitingState.UNANSWERED.of(context.clusterFact().problem())));
+    }
     List<String> missing = DataMembers.of(context).missing();
     Awaited waitingFor =
         young && missing.isEmpty() && context.size() == 1
@@ -269,6 +280,13 @@ final class EtcdRunningRules {
                     : List.of(waitingFor));
     return DecisionBuilder.alsoWaiting(
         waiting, young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
+  }
+
+  /** While a majority is present, a late answer is no evidence that the quorum is lost. */
+  private static boolean isUnanswered(RuleContext context) {
+    return LATE.matcher(context.clusterFact().problem()).find()
+        && DataMembers.of(context).majorityHere()
+        && !isLearner(context);
   }
 
   /** What the operator can do about members that stay away. */

@@ -1,5 +1,7 @@
 package sh.crit.e2d.common.text;
 
+import java.util.Arrays;
+
 /**
  * The states in which a node waits, each with what it waits for and what ends the wait. Both are
  * patterns, in which each {@code %s} takes one detail.
@@ -20,6 +22,7 @@ public enum WaitingState {
   // Other nodes are missing, or have to act first.
   OTHER_NODE("%s", "if this lasts, run e2d status on the other nodes"),
   SICKNESS("%s", "if this lasts, run e2d doctor"),
+  UNANSWERED("etcd to answer: %s", "the machine may be overloaded; if this lasts, run e2d doctor"),
   QUORUM("%s", "this ends when a majority of the members runs and is connected"),
   MORE_NODES("%s:", "check discovery and listen.gossip, and start e2d on all nodes"),
   SILENT_NODE("%s", "start e2d there"),
@@ -90,6 +93,9 @@ public enum WaitingState {
 
   // The operator has ordered it.
   PAUSED("the operator: this node is paused,", "use e2d resume to continue"),
+  ADOPTION(
+      "the operator: e2d has never run this data, and %s",
+      "the data is unchanged. To keep the cluster as it is, %s, or stop e2d and start the old etcd again; to accept the change, run e2d resume, which shows the plan"),
   LEFT("%sthe operator:", "use e2d resume to let this node join again"),
   RESTORE_UNDECIDED(
       "the node at %s, which has the order, to decide",
@@ -133,5 +139,10 @@ public enum WaitingState {
   /** The whole message, with {@code %s} for each detail. */
   public String pattern() {
     return new Awaited(what, ending).line();
+  }
+
+  /** Whether a line is a message of this state. */
+  public boolean matches(String line) {
+    return Arrays.stream(pattern().split("%s", -1)).allMatch(line::contains);
   }
 }

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.SnapshotView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
@@ -106,7 +107,9 @@ public final class StatusText {
   private static void problem(TextBuilder page, StatusView view, Ailment first) {
     boolean quorum = !view.members().isEmpty();
     TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
-    page.field("problem", tone, (quorum ? "" : "this node sees no quorum; ") + first.summary());
+    boolean unknown = view.waitingFor().stream().anyMatch(WaitingState.UNANSWERED::matches);
+    page.field(
+        "problem", tone, (quorum || unknown ? "" : "this node sees no quorum; ") + first.summary());
     page.field("remedy", first.remedy());
   }
 

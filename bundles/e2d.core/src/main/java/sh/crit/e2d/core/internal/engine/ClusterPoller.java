@@ -60,7 +60,8 @@ final class ClusterPoller {
     List<Member> members = members();
     boolean serves = fact().value().filter(c -> c.endpoint().equals(clientUrl)).isPresent();
     hasServed = running && (hasServed || serves);
-    boolean reconnects = hasServed && !serves;
+    boolean wasLate = running && fact().problem().equals(clientUrl + ": no answer in time");
+    boolean reconnects = wasLate || (hasServed && !serves);
     watch.poll(
         interval,
         () ->

@@ -154,6 +154,16 @@ public record Readiness(
     return state.equalsIgnoreCase("degraded");
   }
 
+  /** Whether etcd runs and the node has no answer from it, which says nothing about the quorum. */
+  boolean unanswered() {
+    return waitingFor.stream().anyMatch(WaitingState.UNANSWERED::matches);
+  }
+
+  /** Whether only other members have answered. On a busy machine the local one may just be late. */
+  boolean lagsBehindQuorum() {
+    return reason.startsWith("the cluster has a quorum, but the local etcd");
+  }
+
   /** The awaited conditions in one line. */
   String line() {
     String detail = waitingFor.isEmpty() ? reason : "waiting for " + waitingFor.get(0);

@@ -31,6 +31,9 @@ final class StartMonitor {
   /** An etcd that has just been started needs a moment to find its quorum. */
   private static final Duration DEGRADED = Duration.ofSeconds(15);
 
+  /** On an overloaded machine, requests time out although etcd serves its clients. */
+  private static final Duration UNANSWERED = Duration.ofMinutes(5);
+
   /** A node without etcd whose status has not changed for this time needs help. */
   private static final Duration STUCK = Duration.ofSeconds(10);
 
@@ -121,6 +124,9 @@ final class StartMonitor {
       tell(status.line(), now);
       return false;
     }
+    if (status.unanswered() || status.lagsBehindQuorum()) {
+      stateSince = now;
+    }
     Duration timeout = status.progresses() ? PROGRESS : STUCK;
     Duration failing = status.progresses() ? PROGRESS : FAILURE_TIMEOUT;
     boolean over =
@@ -129,7 +135,7 @@ final class StartMonitor {
             || (status.degraded() && longer(DEGRADED, stateSince, now))
             || (status.etcdPid() == 0 && longer(timeout, textSince, now))
             || longer(failing, livedAt, now)
-            || longer(TIMEOUT, timedSince, now);
+            || longer(status.unanswered() ? UNANSWERED : TIMEOUT, timedSince, now);
     if (!over) {
       boolean loads =
           status.degraded()

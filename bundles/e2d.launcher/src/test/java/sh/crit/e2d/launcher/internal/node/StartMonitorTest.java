@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.common.text.WaitingState;
 
 class StartMonitorTest {
   private final List<String> said = new ArrayList<>();
@@ -129,6 +130,16 @@ class StartMonitorTest {
     }
     assertEquals(List.of("starting: etcd is loading its data"), said);
     assertTrue(watch.isOver(loading, seconds(615)));
+  }
+
+  @Test
+  void timeoutsDoNotEndAStartAsALostQuorumDoes() {
+    List<String> awaited = List.of(WaitingState.UNANSWERED.of("no answer in time").line());
+    Readiness late = new Readiness("{}", "a", "degraded", "", 7, awaited, List.of());
+    for (int second = 1; second < 300; second++) {
+      assertFalse(watch.isOver(late, seconds(second)));
+    }
+    assertTrue(watch.isOver(late, seconds(302)));
   }
 
   @Test
