@@ -187,4 +187,29 @@ public interface EtcdProgram {
         "",
         "the bundle that runs etcd cannot defragment it; update e2d.etcd.supervisor");
   }
+
+  /**
+   * Checks that a start would change neither the minor version nor the writability of data that e2d
+   * has never run, unless the operator has confirmed that.
+   *
+   * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING with the cause and the remedies
+   */
+  default void checkAdoption() throws E2dException {}
+
+  /**
+   * The effects that {@link #checkAdoption} wants confirmed, one line each; empty if there are
+   * none.
+   *
+   * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING if etcd cannot start on the data
+   */
+  default List<String> adoptionPlan() throws E2dException {
+    return List.of();
+  }
+
+  /**
+   * Records that the operator has confirmed a result of {@link #adoptionPlan}.
+   *
+   * @throws E2dException STORAGE_UNUSABLE
+   */
+  default void confirmAdoption(List<String> plan) throws E2dException {}
 }

@@ -86,8 +86,11 @@ public final class Engine implements AutoCloseable {
       return;
     }
     if (!result.ok()) {
+      String before = startProblem;
       startProblem = EngineErrors.line(result.failure());
-      LOG.error("cannot start: {}", WaitingState.RETRY.of(startProblem));
+      if (!startProblem.equals(before)) {
+        LOG.error("cannot start: {}", WaitingState.RETRY.of(startProblem));
+      }
       scheduler.after(START_RETRY, this::start);
       return;
     }

@@ -28,6 +28,10 @@ record InitialState(
   /** Reads the disk, so it blocks. */
   static InitialState read(EngineConfig config, EngineParts parts) throws E2dException {
     NodeState saved = parts.store().load();
+    if (!parts.process().state().running()) {
+      // Before any decision, because a step could change or move the data.
+      parts.process().program().checkAdoption();
+    }
     parts.restorer().tidy();
     Optional<DataDescriptor> data =
         parts.process().state().running()

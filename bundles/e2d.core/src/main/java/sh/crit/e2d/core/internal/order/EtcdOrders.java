@@ -43,6 +43,19 @@ final class EtcdOrders {
     return order;
   }
 
+  /** Prepares the adoption of another etcd's data, if that waits for a confirmation. */
+  Optional<PreparedOrder> adoption() throws E2dException {
+    List<String> plan = program.adoptionPlan();
+    PreparedOrder.Action confirm =
+        () -> {
+          program.confirmAdoption(plan);
+          return List.of("e2d adopts the data; e2d status shows when etcd serves");
+        };
+    return plan.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new PreparedOrder(plan.toString(), plan, confirm, true));
+  }
+
   PreparedOrder restart(Order.Restart order) throws E2dException {
     String name = control.seen().self().name();
     String wanted = order.node().orElse(name);
@@ -121,6 +134,7 @@ final class EtcdOrders {
   /** Prepares the change to another etcd program. */
   PreparedOrder upgrade(Order.Upgrade order, boolean withoutBackup, Consumer<String> progress)
       throws E2dException {
+    program.checkAdoption();
     Path target = target(order);
     String next = program.version(target);
     RollingChange.Others others = rolling.check();

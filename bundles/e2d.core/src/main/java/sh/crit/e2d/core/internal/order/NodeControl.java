@@ -206,7 +206,11 @@ final class NodeControl {
     return engine
         .snapshot()
         .orElseThrow(
-            () -> refused("the node has just started and knows nothing yet; try again shortly"));
+            () ->
+                refused(
+                    engine.startProblem().isEmpty()
+                        ? "the node has just started and knows nothing yet; try again shortly"
+                        : "this node has not started: " + engine.startProblem()));
   }
 
   /**

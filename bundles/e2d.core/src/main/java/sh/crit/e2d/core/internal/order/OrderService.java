@@ -130,6 +130,11 @@ public final class OrderService {
     return standby.filter(StandbyOrders::isStandby).isPresent();
   }
 
+  private PreparedOrder resume() throws E2dException {
+    Optional<PreparedOrder> adoption = etcd.adoption();
+    return adoption.isPresent() ? adoption.get() : node.resume();
+  }
+
   private PreparedOrder takeover(Order.Takeover order) throws E2dException {
     Optional<PreparedOrder> ofStore = store.prepare();
     return ofStore.isPresent() ? ofStore.get() : standby().takeover(order.force());
@@ -196,7 +201,7 @@ public final class OrderService {
     Order.Intent intent = order.intent();
     return switch (order.kind()) {
       case PAUSE -> node.pause();
-      case RESUME -> node.resume();
+      case RESUME -> resume();
       case LEAVE -> node.leave();
       case BOOTSTRAP -> node.bootstrap();
       case RECOVER -> etcd.ifStartable(recovery.prepare((Order.Recover) intent));

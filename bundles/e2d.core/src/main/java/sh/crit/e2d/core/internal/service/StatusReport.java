@@ -110,10 +110,22 @@ final class StatusReport {
   /** Before the first decision. */
   StatusView starting() {
     String problem = engine.startProblem();
+    if (problem.isEmpty()) {
+      return undecided(
+          NodeStatus.STARTING,
+          "reading the current state",
+          WaitingState.MOMENT.of("the data directory to be read").line());
+    }
+    return WaitingState.ADOPTION.matches(problem)
+        ? undecided(NodeStatus.REFUSED, "adopting this data would change the cluster", problem)
+        : undecided(NodeStatus.STARTING, problem, WaitingState.RETRY.of(problem).line());
+  }
+
+  private StatusView undecided(NodeStatus state, String reason, String awaited) {
     return new StatusView(
         engine.config().name(),
-        NodeStatus.STARTING,
-        problem.isEmpty() ? "reading the current state" : problem,
+        state,
+        reason,
         "",
         engine.config().spec().requiredClusterSize(),
         List.of(),
@@ -129,11 +141,7 @@ final class StatusReport {
         List.of(),
         backups.newest(),
         certificates.get(),
-        List.of(
-            (problem.isEmpty()
-                    ? WaitingState.MOMENT.of("the data directory to be read")
-                    : WaitingState.RETRY.of(problem))
-                .line()),
+        List.of(awaited),
         warnings(List.of(), List.of()));
   }
 

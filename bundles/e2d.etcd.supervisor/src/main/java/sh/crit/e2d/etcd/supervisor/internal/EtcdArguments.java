@@ -47,9 +47,11 @@ final class EtcdArguments {
    * restarted for this flag.
    */
   private static List<String> compaction(List<String> flags) {
-    return flags.stream().anyMatch(flag -> flag.startsWith("--auto-compaction-"))
-        ? List.of()
-        : List.of("--auto-compaction-retention=1h");
+    return compactsByDefault(flags) ? List.of("--auto-compaction-retention=1h") : List.of();
+  }
+
+  static boolean compactsByDefault(List<String> flags) {
+    return flags.stream().noneMatch(flag -> flag.startsWith("--auto-compaction-"));
   }
 
   /**

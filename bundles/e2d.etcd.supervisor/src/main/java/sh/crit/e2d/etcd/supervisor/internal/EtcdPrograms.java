@@ -53,6 +53,7 @@ final class EtcdPrograms implements EtcdProgram {
   private final RunningLaunch launch;
   private final Defragmenter defragmenter;
   private final FlagChoice choice;
+  private final Adoption adoption;
   private volatile Optional<String> refusedFlags = Optional.empty();
 
   /** The last process whose flags were saved, because it has served. */
@@ -73,6 +74,7 @@ final class EtcdPrograms implements EtcdProgram {
         new BinaryLocator(
             settings.binary(), settings.home(), searchPath, settings.files().etcdLaunch());
     this.selector = new EtcdSelector(settings.files(), locator);
+    this.adoption = new Adoption(settings, selector, running);
     this.launch = new RunningLaunch(settings.files().etcdLaunch());
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
     this.defragmenter = new OfflineDefragmenter(settings.files(), selector, room);
@@ -80,6 +82,25 @@ final class EtcdPrograms implements EtcdProgram {
 
   EtcdSelector selector() {
     return selector;
+  }
+
+  Adoption adoption() {
+    return adoption;
+  }
+
+  @Override
+  public void checkAdoption() throws E2dException {
+    adoption.check();
+  }
+
+  @Override
+  public List<String> adoptionPlan() throws E2dException {
+    return adoption.effects();
+  }
+
+  @Override
+  public void confirmAdoption(List<String> plan) throws E2dException {
+    adoption.confirm(plan);
   }
 
   /** Returns the arguments for a start. */
@@ -163,6 +184,7 @@ final class EtcdPrograms implements EtcdProgram {
     if (LaunchRecord.read(settings.files().etcdLaunch(), pid).isPresent()) {
       return;
     }
+    adoption.keepForeign();
     try {
       LaunchRecord now = LaunchRecord.of(settings, selector.next());
       List<String> flags =
@@ -210,6 +232,7 @@ final class EtcdPrograms implements EtcdProgram {
       WorkingFlags flags =
           new WorkingFlags(was.get().binary().identity(), was.get().additionalFlags());
       served = flags.save(settings.files()) ? pid : 0;
+      adoption.served();
     }
     tell(choice.verdict(selector.next()));
   }
@@ -244,15 +267,18 @@ final class EtcdPrograms implements EtcdProgram {
     boolean never =
         settings.peer().caCert().isEmpty()
             && last().filter(LaunchRecord::servesPeersByTls).isEmpty();
-    EtcdSettings next = withEnoughQuota(choice.require(binary), last());
+    EtcdSettings next =
+        withEnoughQuota(
+            choice.require(binary),
+            adoption.formerFlags().or(() -> last().map(LaunchRecord::flags)));
     return never
         ? next
         : next.asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
   }
 
-  private EtcdSettings withEnoughQuota(List<String> flags, Optional<LaunchRecord> last) {
+  private EtcdSettings withEnoughQuota(List<String> flags, Optional<List<String>> former) {
     long database = settings.files().member().resolve("snap/db").toFile().length();
-    return settings.withFlags(FormerQuota.keep(flags, last.map(LaunchRecord::flags), database));
+    return settings.withFlags(FormerQuota.keep(flags, former, database));
   }
 
   @Override
@@ -269,7 +295,7 @@ final class EtcdPrograms implements EtcdProgram {
       // A refusal is no reason to restart an etcd that runs, least of all with fewer flags.
       boolean refused = choice.known(wanted).flatMap(FlagChoice.Verdict::warning).isPresent();
       List<String> flags = refused ? was.get().additionalFlags() : settings.flags();
-      EtcdSettings next = withEnoughQuota(flags, was);
+      EtcdSettings next = withEnoughQuota(flags, was.map(LaunchRecord::flags));
       Difference difference = was.get().differenceTo(LaunchRecord.of(next, wanted));
       List<String> lines = new ArrayList<>(difference.found());
       if (!next.flags().equals(flags)) {
@@ -348,6 +374,7 @@ final class EtcdPrograms implements EtcdProgram {
 
   @Override
   public void checkFlags() throws E2dException {
+    adoption.check();
     EtcdBinary next = selector.next();
     tell(choice.tryAgain(next));
     choice.require(next);

@@ -54,6 +54,9 @@ final class EtcdStarter {
 
   /** Checks that etcd can start on this machine, and returns the program to start. */
   EtcdBinary check(EtcdLaunch launch) throws E2dException {
+    if (launch.mode().continues()) {
+      program.checkAdoption();
+    }
     EtcdSelector selector = program.selector();
     EtcdBinary binary =
         switch (launch.mode()) {
@@ -63,6 +66,7 @@ final class EtcdStarter {
         };
     new EtcdPreflight(settings, room).check(launch);
     record.mustBeWritable();
+    program.adoption().beforeStart(launch.mode());
     program.chooseFlags(binary, launch.mode());
     return binary;
   }
@@ -91,6 +95,9 @@ final class EtcdStarter {
     ChildProcess child = ChildProcess.started(process, launch.name());
     recordOrEnd(child);
     program.started(child.pid(), binary, with);
+    if (launch.mode().continues()) {
+      program.adoption().started();
+    }
     LOGGER
         .atInfo()
         .addKeyValue("pid", process.pid())

@@ -234,6 +234,7 @@ final class EtcdSupervisor implements EtcdProcess, AutoCloseable {
   List<String> warnings() {
     return Stream.of(
             program.refusedFlags().stream().toList(),
+            program.adoption().warning().stream().toList(),
             settings.openPorts(),
             program.peerPortWarning().stream().toList(),
             rejected.warnings())

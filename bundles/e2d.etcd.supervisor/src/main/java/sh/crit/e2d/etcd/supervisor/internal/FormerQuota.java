@@ -33,7 +33,7 @@ final class FormerQuota {
     return flags;
   }
 
-  private static long bytes(List<String> flags) {
+  static long bytes(List<String> flags) {
     return flags.stream()
         .filter(flag -> flag.startsWith(FLAG))
         .reduce((one, last) -> last)

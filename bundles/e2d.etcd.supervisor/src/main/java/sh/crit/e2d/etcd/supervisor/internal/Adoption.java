@@ -1,0 +1,206 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.data.internal.V2Keys;
+import sh.crit.e2d.etcd.data.internal.V2Requests;
+import sh.crit.e2d.etcd.internal.program.EtcdSelector;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/**
+ * Keeps etcd off the data of another etcd until the operator has confirmed its {@link
+ * AdoptionPlan}.
+ */
+final class Adoption {
+  private static final Logger LOGGER = LoggerFactory.getLogger(Adoption.class);
+  private static final String WARNING = "e2d has adopted this data, and " + AdoptionPlan.COMPACTION;
+
+  /** Until the first compaction. */
+  private static final Duration WARNING_TIME = Duration.ofHours(1);
+
+  private final EtcdSettings settings;
+  private final NodeFiles files;
+  private final EtcdSelector selector;
+  private final LongSupplier running;
+  private final DataOrigin origin;
+  private final Path confirmation;
+  private final Path adopted;
+
+  Adoption(EtcdSettings settings, EtcdSelector selector, LongSupplier running) {
+    this.settings = settings;
+    this.files = settings.files();
+    this.selector = selector;
+    this.running = running;
+    this.origin = new DataOrigin(files);
+    this.confirmation = files.home().resolve("adoption.plan");
+    this.adopted = files.home().resolve("adopted");
+  }
+
+  /** Refuses a plan that is not confirmed. */
+  void check() throws E2dException {
+    if (running.getAsLong() == 0 && origin.isForeign()) {
+      forgetLastStart();
+    }
+    Optional<AdoptionPlan> plan = unconfirmed();
+    if (plan.isPresent()) {
+      throw refused(plan.get().refusal());
+    }
+  }
+
+  /** The last start was on other data, and must not choose the version for this data. */
+  private void forgetLastStart() throws E2dException {
+    try {
+      Files.deleteIfExists(files.etcdLaunch());
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  /** Returns what is still to be confirmed. Reads the whole log before an upgrade to 3.6. */
+  List<String> effects() throws E2dException {
+    Optional<AdoptionPlan> plan = unconfirmed();
+    if (plan.isPresent()
+        && plan.get().upgrades()
+        && Lineage.line(plan.get().etcdVersion()).equals("3.6")
+        && hasV2Data()) {
+      throw impossible(plan.get(), "does not start on what the v2 API has left in it");
+    }
+    return plan.map(AdoptionPlan::effects).orElse(List.of());
+  }
+
+  private boolean hasV2Data() throws E2dException {
+    try {
+      return V2Requests.remain(files) || V2Keys.any(files).isPresent();
+    } catch (IOException | CorruptDataException e) {
+      throw refused("the data in " + files.member() + " cannot be read: " + e.getMessage());
+    }
+  }
+
+  private Optional<AdoptionPlan> unconfirmed() throws E2dException {
+    return plan().filter(plan -> !plan.effects().isEmpty() && !isConfirmed(plan));
+  }
+
+  private Optional<AdoptionPlan> plan() throws E2dException {
+    if (!origin.isForeign()) {
+      return Optional.empty();
+    }
+    AdoptionPlan plan =
+        new AdoptionPlan(
+            DatabaseReader.clusterVersion(files.database()),
+            selector.nextOnData().version().text(),
+            files.database().toFile().length(),
+            settings.flags());
+    if (plan.skipsVersion()) {
+      throw impossible(plan, "cannot skip a minor version");
+    }
+    return Optional.of(plan);
+  }
+
+  private boolean isConfirmed(AdoptionPlan plan) {
+    try {
+      return Files.readAllLines(confirmation).containsAll(plan.effects());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  void confirm(List<String> effects) throws E2dException {
+    try {
+      DurableFile.replace(confirmation, String.join("\n", effects) + "\n");
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  /** The flags that stand in for those of the old etcd, if the configured quota is too low. */
+  Optional<List<String>> formerFlags() throws E2dException {
+    return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
+  }
+
+  /** Called before a start leaves files, which would make foreign data look like e2d's. */
+  void beforeStart(EtcdLaunch.Mode mode) {
+    if (mode.continues()) {
+      keepForeign();
+    } else {
+      origin.expectNoMarker();
+    }
+  }
+
+  /** The same before e2d records a running etcd that somebody else may have started. */
+  void keepForeign() {
+    if (origin.isForeign()) {
+      origin.expectMarker();
+    }
+  }
+
+  /** Called when e2d has started etcd on existing data. A confirmation counts only once. */
+  void started() {
+    boolean foreign = origin.isForeign();
+    origin.mark();
+    if (foreign) {
+      try {
+        Files.deleteIfExists(confirmation);
+        DurableFile.replaceUnsynced(adopted, "");
+      } catch (IOException e) {
+        LOGGER.warn("cannot record the adoption: {}", FileErrors.fileAndReason(e));
+      }
+      warning().ifPresent(LOGGER::warn);
+    }
+  }
+
+  /** Called when etcd serves, so that the directory of a new member exists. */
+  void served() {
+    if (!origin.isForeign()) {
+      origin.mark();
+    }
+  }
+
+  /** The data does not tell how the old etcd compacted, so the operator is warned in time. */
+  Optional<String> warning() {
+    boolean recent =
+        System.currentTimeMillis() - adopted.toFile().lastModified() < WARNING_TIME.toMillis();
+    return Optional.of(WARNING)
+        .filter(any -> recent && EtcdArguments.compactsByDefault(settings.flags()));
+  }
+
+  private E2dException impossible(AdoptionPlan plan, String why) {
+    return refused(
+        "the data in %s is of etcd %s, and etcd %s %s; %s and run e2d upgrade later, or stop e2d and start the old etcd again"
+            .formatted(
+                files.member(),
+                Lineage.line(plan.dataVersion()),
+                plan.etcdVersion(),
+                why,
+                plan.keepVersion()));
+  }
+
+  private E2dException refused(String why) {
+    return new E2dException(
+        ErrorCode.PRECONDITION_FAILED, "etcd.adopt", files.member().toString(), why);
+  }
+
+  private E2dException unusable(IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE,
+        "etcd.adopt",
+        files.home().toString(),
+        "cannot record the adoption: " + FileErrors.fileAndReason(e),
+        e);
+  }
+}

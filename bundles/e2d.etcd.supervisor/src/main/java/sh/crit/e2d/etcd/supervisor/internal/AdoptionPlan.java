@@ -1,0 +1,95 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import sh.crit.e2d.common.etcd.EtcdQuota;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.text.WaitingState;
+import sh.crit.e2d.spi.etcd.Lineage;
+
+/**
+ * What the first start by e2d would change for the data of another etcd.
+ *
+ * @param dataVersion the cluster version in the database; empty if it has none
+ * @param etcdVersion of the etcd that would start
+ * @param size of the database file
+ * @param flags those of {@code etcd.flags}
+ */
+record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<String> flags) {
+  static final String COMPACTION =
+      "revisions that are older than an hour will be compacted; to keep them, set auto-compaction-retention in etcd.flags to the old etcd's value, or to 0 if it had none";
+
+  private static final long GIB = 1L << 30;
+
+  boolean upgrades() {
+    return Lineage.isLaterLine(etcdVersion, dataVersion);
+  }
+
+  boolean skipsVersion() {
+    return upgrades() && minor(etcdVersion) - minor(dataVersion) != 1;
+  }
+
+  private static int minor(String version) {
+    return Integer.parseInt(version.split("\\.", -1)[1]);
+  }
+
+  boolean exceedsQuota() {
+    return size >= FormerQuota.bytes(flags);
+  }
+
+  /** A quota in whole GiB that lets the database grow by at least half. */
+  String quotaFlag() {
+    return "--" + EtcdQuota.FLAG + "=" + ((size + size / 2) / GIB + 1) * GIB;
+  }
+
+  String keepVersion() {
+    return "set etcd.binary to an etcd " + Lineage.line(dataVersion);
+  }
+
+  /** The causes and the remedies in one line. */
+  String refusal() {
+    List<String> causes = new ArrayList<>();
+    List<String> remedies = new ArrayList<>();
+    if (upgrades()) {
+      causes.add("etcd " + etcdVersion + " would upgrade it from " + Lineage.line(dataVersion));
+      remedies.add(keepVersion());
+    }
+    if (exceedsQuota()) {
+      causes.add(
+          "its database of %s exceeds the quota of %s, which would stop all writes"
+              .formatted(HumanText.size(size), HumanText.size(FormerQuota.bytes(flags))));
+      remedies.add("set the old etcd's " + EtcdQuota.FLAG + " in etcd.flags");
+    }
+    return WaitingState.ADOPTION
+        .of(String.join(", and ", causes), String.join(" and ", remedies))
+        .line();
+  }
+
+  /** What the operator has to confirm; empty if nothing. */
+  List<String> effects() {
+    List<String> effects = new ArrayList<>();
+    if (upgrades()) {
+      String old = Lineage.line(dataVersion);
+      effects.add(
+          "etcd %s upgrades the data of %s; when all members run it, the old etcd cannot start on the data any more"
+              .formatted(etcdVersion, old));
+      effects.add(
+          "e2d makes no backup first, and does not check that all members run a patch release of %s that allows the upgrade"
+              .formatted(old));
+      Lineage.doubt(etcdVersion).ifPresent(effects::add);
+    }
+    if (exceedsQuota()) {
+      effects.add(
+          "etcd runs with %s while its database exceeds the configured quota; set that flag in etcd.flags on all nodes"
+              .formatted(quotaFlag()));
+    }
+    if (!effects.isEmpty()) {
+      effects.add(
+          "the old etcd's flags, such as max-request-bytes, apply only if they are in etcd.flags");
+      if (EtcdArguments.compactsByDefault(flags)) {
+        effects.add(COMPACTION);
+      }
+    }
+    return effects;
+  }
+}

@@ -1,0 +1,81 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+
+/**
+ * Tells the data that e2d has run from that of another etcd. A marker file in the member directory
+ * travels with the data. Data of earlier releases has none, and neither has a member that is just
+ * being created, so the node's files of former starts count unless the node expects a marker.
+ */
+record DataOrigin(NodeFiles files) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(DataOrigin.class);
+
+  private Path marker() {
+    return files.member().resolve("managed");
+  }
+
+  private Path expectation() {
+    return files.home().resolve("etcd.managed");
+  }
+
+  /** Whether there is data that e2d has neither created nor run. */
+  boolean isForeign() {
+    if (!Files.exists(files.database())
+        || Files.exists(marker())
+        || Files.exists(files.restoreMarker())) {
+      return false;
+    }
+    return Files.exists(expectation())
+        || Stream.of(
+                files.etcdLaunch(),
+                files.etcdFlags(),
+                files.etcdVersion(),
+                files.logs().resolve("etcd.log"))
+            .noneMatch(Files::exists);
+  }
+
+  /** Marks the present data as e2d's. No start depends on that. */
+  void mark() {
+    if (create(marker())) {
+      expectMarker();
+    } else {
+      expectNoMarker();
+    }
+  }
+
+  /** From now on, data without a marker is foreign. */
+  void expectMarker() {
+    create(expectation());
+  }
+
+  void expectNoMarker() {
+    try {
+      if (Files.deleteIfExists(expectation())) {
+        DurableFile.sync(files.home());
+      }
+    } catch (IOException e) {
+      LOGGER.warn("cannot delete {}: {}", expectation(), FileErrors.reason(e));
+    }
+  }
+
+  private static boolean create(Path file) {
+    try {
+      if (!Files.exists(file)) {
+        DurableFile.create(file, new byte[0]);
+        DurableFile.sync(file.getParent());
+      }
+      return true;
+    } catch (IOException e) {
+      LOGGER.warn("cannot create {}: {}", file, FileErrors.reason(e));
+      return false;
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.text.WaitingState;
+import sh.crit.e2d.spi.etcd.EtcdLaunch;
+
+/** The check itests/checks/adoption does the same with other versions of etcd. */
+class AdoptionTest {
+  @ParameterizedTest
+  @CsvSource({
+    "3.4.0, 3.5.30, true, false",
+    "3.4.0, 3.6.1, true, true",
+    "3.5.0, 3.5.30, false, false",
+    "'', 3.5.30, false, false"
+  })
+  void onlyAnotherMinorVersionNeedsAPlan(
+      String data, String etcd, boolean planned, boolean impossible) {
+    AdoptionPlan plan = new AdoptionPlan(data, etcd, 1, List.of());
+
+    assertEquals(planned, !plan.effects().isEmpty());
+    assertEquals(impossible, plan.skipsVersion());
+  }
+
+  @Test
+  void foreignDataAboveTheQuotaStartsOnlyAfterAConfirmation(@TempDir Path dir) throws Exception {
+    TestNode node = new TestNode("a", dir);
+    try {
+      node.serving().stop(TestNode.TIMEOUT);
+      node.flags = new ArrayList<>(node.flags);
+      node.flags.add("--quota-backend-bytes=1000");
+      EtcdSupervisor supervisor = node.supervisor();
+      assertEquals(List.of(), supervisor.program().adoptionPlan(), "e2d has run this data");
+
+      Files.move(node.files.home(), dir.resolve("forgotten"));
+      EtcdLaunch restart = node.launch(EtcdLaunch.Mode.RESTART);
+      supervisor.program().confirmAdoption(List.of("another plan"));
+      E2dException refusal = assertThrows(E2dException.class, () -> supervisor.start(restart));
+      assertTrue(WaitingState.ADOPTION.matches(refusal.getMessage()), refusal.getMessage());
+
+      supervisor.program().confirmAdoption(supervisor.program().adoptionPlan());
+      supervisor.start(restart);
+      node.awaitServing();
+      assertEquals("OK\n", node.etcdctl("put", "key", "value"));
+      assertEquals(List.of(), supervisor.program().difference().wanted());
+    } finally {
+      node.close();
+    }
+  }
+}
