@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.internal.command.ConfigCommand;
@@ -20,6 +21,7 @@ import sh.crit.e2d.config.internal.machine.OtherWriters;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.TextLayout;
 
 /**
  * Writes the changes of {@code config set} and {@code config unset} with the rights of the user,
@@ -37,12 +39,12 @@ public final class ConfigurationFile implements Call.Editor {
 
   private final ConfigurationSource source;
   private final Map<String, String> environment;
-  private final Predicate<SettingChange> believed;
+  private final Predicate<List<SettingChange>> believed;
 
   private ConfigurationFile(
       ConfigurationSource source,
       Map<String, String> environment,
-      Predicate<SettingChange> believed) {
+      Predicate<List<SettingChange>> believed) {
     this.source = source;
     this.environment = environment;
     this.believed = believed;
@@ -51,17 +53,45 @@ public final class ConfigurationFile implements Call.Editor {
   /** Makes only the changes that the user has asked for in this call. */
   public static ConfigurationFile forCall(
       ConfigurationSource source, Map<String, String> environment, Call call) throws E2dException {
-    return new ConfigurationFile(source, environment, ConfigCommand.changes(call)::contains);
+    return new ConfigurationFile(source, environment, ConfigCommand.changes(call)::equals);
+  }
+
+  /** Makes any change, for the shell of a node that has the rights of this user anyway. */
+  public static ConfigurationFile forOwnNode(
+      ConfigurationSource source, Map<String, String> environment) {
+    return new ConfigurationFile(source, environment, changes -> true);
   }
 
   /**
-   * Makes the changes of a shell, whose lines only the node knows.
+   * Makes only the changes that the user has typed or confirms, for the shell of another user's
+   * node.
    *
-   * @param sameUser whether the node has the rights of this user anyway
+   * @param confirms asks the user a question
    */
   public static ConfigurationFile forShell(
-      ConfigurationSource source, Map<String, String> environment, boolean sameUser) {
-    return new ConfigurationFile(source, environment, change -> sameUser || isHarmless(change));
+      ConfigurationSource source,
+      Map<String, String> environment,
+      TypedChanges typed,
+      Predicate<String> confirms) {
+    return new ConfigurationFile(
+        source,
+        environment,
+        changes ->
+            typed.take(changes)
+                || (changes.stream().allMatch(ConfigurationFile::isHarmless)
+                    && confirms.test(question(source, changes))));
+  }
+
+  private static String question(ConfigurationSource source, List<SettingChange> changes) {
+    return TextLayout.clean(
+        changes.stream()
+            .map(
+                change ->
+                    change
+                        .text()
+                        .map(text -> "set " + change + " to " + text)
+                        .orElse("unset " + change))
+            .collect(Collectors.joining(", ", "In " + source.label() + ", ", "?")));
   }
 
   private static boolean isHarmless(SettingChange change) {
@@ -76,12 +106,13 @@ public final class ConfigurationFile implements Call.Editor {
   public synchronized void apply(List<String> words) throws E2dException {
     EditRequest request = EditRequest.of(words);
     Path file = chosen(request);
-    for (SettingChange change : request.changes()) {
-      if (!believed.test(change)) {
-        throw Refusals.refused(
-            change.key()
-                + " can name programs or files, which the node must not choose for your user; change it with e2d config outside of this shell");
-      }
+    if (!believed.test(request.changes())) {
+      String names =
+          request.changes().stream().map(SettingChange::name).collect(Collectors.joining(", "));
+      throw Refusals.refused(
+          "the node has asked for a change of "
+              + MessageText.printable(names)
+              + " that you have neither typed in full nor confirmed; make it with e2d config outside of this shell");
     }
     FileContent content = FileContent.read(file);
     try {

@@ -1,6 +1,8 @@
 package sh.crit.e2d.config;
 
+import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
@@ -15,6 +17,18 @@ public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String me
     Objects.requireNonNull(code, "code");
     Objects.requireNonNull(origin, "origin");
     Objects.requireNonNull(message, "message");
+  }
+
+  /** Whether the problem is with one of these keys, or with an entry of one. */
+  public boolean isAbout(List<Key<?>> keys) {
+    return keys.stream()
+        .flatMap(Key::names)
+        .anyMatch(name -> origin.key().matches(Pattern.quote(name) + "([.\\[].*)?"));
+  }
+
+  /** Ignores the line number, which an edit of the file may have changed. */
+  boolean isSameAs(ConfigurationProblem other) {
+    return origin.key().equals(other.origin.key()) && message.equals(other.message);
   }
 
   /** {@code <file>:<line>: <key>: <message>}, one line. */

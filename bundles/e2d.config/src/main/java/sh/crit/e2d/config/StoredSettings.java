@@ -1,9 +1,7 @@
 package sh.crit.e2d.config;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.internal.command.ConfigCommand;
@@ -19,21 +17,20 @@ public final class StoredSettings {
   public interface Loader {
     LoadResult load(ConfigurationSource source) throws E2dException;
 
+    /** Checks whether this machine could start a node after a change of these keys. */
+    Preflight.Report check(ConfigurationSource.Edited content, List<Key<?>> keys)
+        throws E2dException;
+
     /** The values of {@code discovery.type}, as bundles declare them. */
     Set<String> discoveryTypes();
   }
 
-  /**
-   * @param home the directory of the appliance
-   */
   public StoredSettings(
       ConfigurationSource source,
       Loader loader,
       PluginSettings plugins,
-      Path home,
       Map<String, String> environment) {
-    Preflight machine = new Preflight(Optional.of(home), environment);
-    this.command = new ConfigCommand(new Stored(source, loader, plugins, machine, environment));
+    this.command = new ConfigCommand(new Stored(source, loader, plugins, environment));
   }
 
   public Command command() {
@@ -44,7 +41,6 @@ public final class StoredSettings {
       ConfigurationSource source,
       Loader loader,
       PluginSettings plugins,
-      Preflight machine,
       Map<String, String> environment)
       implements Settings {
 
@@ -69,10 +65,8 @@ public final class StoredSettings {
       if (!(result instanceof LoadResult.Loaded loaded)) {
         return result;
       }
-      Preflight.Report report = machine.checkChange(loaded, changes);
-      return loaded
-          .with(plugins.problems(loaded), plugins.warnings(loaded))
-          .with(report.problems(), report.warnings());
+      Preflight.Report report = loader.check(content, SettingChange.keys(changes));
+      return loaded.with(report.problems(), report.warnings());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package sh.crit.e2d.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -148,9 +149,15 @@ class CompanionKeysTest {
     Preflight machine = new Preflight(Optional.empty(), Map.of());
     String expired = pki.cert("c") + " has expired on ";
 
-    assertTrue(machine.checkFiles(loaded).problems().toString().contains(expired));
+    assertTrue(
+        machine.validate(loaded, dir.resolve("data")).problems().toString().contains(expired));
     assertTrue(machine.check(loaded).warnings().toString().contains(expired));
     pki.issueForClient("c");
-    assertEquals(List.of(), machine.checkFiles(loaded).problems());
+    assertFalse(
+        machine
+            .validate(loaded, dir.resolve("data"))
+            .problems()
+            .toString()
+            .contains(pki.cert("c").toString()));
   }
 }

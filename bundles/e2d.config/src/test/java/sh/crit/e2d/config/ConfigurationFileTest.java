@@ -41,7 +41,28 @@ class ConfigurationFileTest {
   }
 
   private ConfigurationFile shellOfAnotherUser(Map<String, String> environment) {
-    return ConfigurationFile.forShell(new ConfigurationSource.File(file), environment, false);
+    return ConfigurationFile.forShell(
+        new ConfigurationSource.File(file), environment, new TypedChanges(), question -> true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "config set zone b name 'c d'",
+        "status; e2d:config set -o json zone \"b\" name c\\ d | grep x",
+        "# config set zone x name 'c d'\nconfig set zone b \\\n name 'c d' > /tmp/answer"
+      })
+  void aShellWritesOnlyWhatWasTypedAndOnlyOnce(String lines) throws Exception {
+    TypedChanges typed = new TypedChanges();
+    typed.add(lines);
+    Call.Editor editor =
+        ConfigurationFile.forShell(
+            new ConfigurationSource.File(file), Map.of(), typed, question -> false);
+
+    assertRefused(editor, request(file, "zone", "x", "name", "c d"), "neither typed");
+    assertRefused(editor, request(file, "zone", "b"), "neither typed");
+    editor.apply(request(file, "zone", "b", "name", "c d"));
+    assertRefused(editor, request(file, "zone", "b", "name", "c d"), "neither typed");
   }
 
   private void assertRefused(Call.Editor editor, List<String> request, String told)

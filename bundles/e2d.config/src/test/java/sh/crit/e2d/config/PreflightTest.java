@@ -113,16 +113,15 @@ class PreflightTest {
     LoadResult.Loaded loaded =
         (LoadResult.Loaded) Loading.loader().load(new ConfigurationSource.File(file), Map.of());
     Preflight machine = new Preflight(Optional.of(home), Map.of("PATH", ""));
-    assertEquals(List.of(), machine.checkFiles(loaded).warnings());
+    assertEquals(List.of(), machine.validate(loaded, dataDir).warnings());
     Files.delete(trace);
 
     Files.setAttribute(directory.resolve(given), "unix:uid", 65534);
-    Report files = machine.checkFiles(loaded);
-    Report rest = machine.checkMachine(loaded);
+    Report files = machine.validate(loaded, dataDir);
 
     assertFalse(Files.exists(trace));
     assertEquals(List.of(), files.problems());
-    assertEquals(List.of(), rest.warnings());
+
     String said = Loading.lines(files.warnings()).toString();
     assertTrue(said.contains("can change " + directory.resolve(given) + ";"), said);
   }
@@ -134,15 +133,15 @@ class PreflightTest {
         newer, "#!/bin/sh\n[ $1 != --enable-v2=false ] || { echo unknown; exit 2; }\n");
     LoadResult.Loaded loaded = Loading.loaded(yaml(), Map.of("E2D_ETCD_FLAGS", "enable-v2=false"));
     Preflight machine = new Preflight(Optional.of(home), Map.of("PATH", ""));
-    assertEquals(List.of(), machine.checkFiles(loaded).problems());
-    assertEquals(1, machine.checkFiles(loaded).warnings().size());
+    assertEquals(List.of(), machine.validate(loaded, dataDir).problems());
+    assertEquals(1, machine.validate(loaded, dataDir).warnings().size());
 
     NodeFiles files = new NodeFiles(dataDir);
     Files.createDirectories(files.member());
     Files.createDirectories(files.home());
     for (Path last : List.of(newer, directory.resolve("removed"))) {
       Files.writeString(files.etcdLaunch(), "1 1\n\n" + last + "\nx\netcd Version: 3.6.17\n\n");
-      assertEquals(1, machine.checkFiles(loaded).problems().size());
+      assertEquals(1, machine.validate(loaded, dataDir).problems().size());
       assertEquals(List.of(), machine.check(loaded).problems(), "the node still starts");
     }
   }
@@ -356,7 +355,7 @@ class PreflightTest {
   }
 
   @Test
-  void warnsOfWhatCannotWorkOnThisMachine() throws IOException {
+  void validationRefusesWhatAStartRefuses() throws IOException {
     String yaml =
         yaml().replace("clientAddr: 127.0.0.1", "clientAddr: 192.0.2.1")
             + "requiredClusterSize: 3\n"
@@ -367,15 +366,61 @@ class PreflightTest {
         Loading.loaded(yaml, Map.of("E2D_ETCD_FLAGS", "quota-backend-bytes=1MB"));
     Preflight preflight = new Preflight(Optional.of(home), Map.of("PATH", ""));
 
-    Report report = preflight.checkMachine(loaded);
-    assertEquals(List.of(), report.problems());
+    Report report = preflight.validate(loaded, dataDir);
+
+    assertEquals(1, report.problems().size());
+    assertEquals(preflight.check(loaded).problems(), report.problems());
     String warnings = String.join("\n", Loading.lines(report.warnings()));
-    assertTrue(warnings.contains("clientAddr: 192.0.2.1:" + client + " is a bad"), warnings);
+
     assertTrue(warnings.contains("initialPeers: no-such-host.invalid does not"), warnings);
     assertTrue(warnings.contains("quota-backend-bytes is 976.6 KiB, and the database"), warnings);
 
     record(new NodeFiles(dataDir).appliancePid());
-    assertEquals(List.of(), preflight.checkMachine(loaded).warnings());
+    assertEquals(report.problems(), preflight.validate(loaded, dataDir).problems());
+  }
+
+  private Report change(String yaml, Key<?> key) {
+    return new Preflight(Optional.of(home), Map.of())
+        .checkChange(
+            Optional.of(Loading.loaded(yaml(), Map.of())),
+            Loading.loaded(yaml, Map.of()),
+            List.of(key),
+            dataDir);
+  }
+
+  @Test
+  void aPortOfTheNodesEtcdIsFreeOnlyForEtcd() throws IOException {
+    try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String asClient = yaml().replace(":" + client, ":" + held.getLocalPort());
+      String asGossip = yaml().replace(":" + gossip, ":" + held.getLocalPort());
+      assertEquals(1, change(asClient, Keys.LISTEN_CLIENT).problems().size());
+
+      record(new NodeFiles(dataDir).etcdPid());
+
+      assertEquals(List.of(), change(asClient, Keys.LISTEN_CLIENT).problems());
+      assertEquals(1, change(asGossip, Keys.LISTEN_GOSSIP).problems().size());
+    }
+  }
+
+  @Test
+  void anExistingProblemBlocksOnlyItsOwnKey() throws IOException {
+    Files.writeString(dataDir, "");
+
+    Report other = change("name: a\n" + yaml(), Keys.NAME);
+
+    assertEquals(List.of(), other.problems());
+    assertTrue(other.warnings().get(0).message().endsWith("fix this before the next start"));
+    assertEquals(1, change(yaml(), Keys.DATA_DIR).problems().size());
+  }
+
+  @Test
+  void refusesAChangeToTheDirectoryOfAnotherNode() throws IOException {
+    Path other = directory.resolve("other");
+    record(new NodeFiles(other).appliancePid());
+
+    Report report = change(yaml().replace(dataDir.toString(), other.toString()), Keys.DATA_DIR);
+
+    assertEquals(ErrorCode.PRECONDITION_FAILED, report.problems().get(0).code());
   }
 
   @Test

@@ -142,7 +142,7 @@ record CertificateCommands(ProgramContext context) implements ProgramCommand {
     }
     // The configuration comes first: kubeadm keeps the authority of Kubernetes beside its
     // certificate for etcd.
-    Configuration node = context.checker().check(choice).configuration();
+    Configuration node = context.node(choice).read().configuration();
     if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {
       return new Terms(
           node.get(Keys.CA_CERT).orElseThrow(), node.get(Keys.CA_KEY).orElseThrow(), life, adopt);

@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.Conversion;
+import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
@@ -21,19 +24,37 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     name = "config convert",
     summary = "prints the configuration in its newest version, v1beta1, without its comments",
     section = Section.SETTINGS)
+@CommandSpec(name = "preflight")
 record ConfigurationCommands(ProgramContext context) implements ProgramCommand {
 
   private record Valid(boolean valid, String source, List<String> warnings) {}
 
   @Override
   public int run(Call call) throws E2dException {
-    return call.name().equals("config validate") ? validate(call) : convert(call);
+    return switch (call.name()) {
+      case "config validate" -> validate(call);
+      case "preflight" -> preflight();
+      default -> convert(call);
+    };
+  }
+
+  /** Answers the request of a command that root runs. */
+  private int preflight() throws E2dException {
+    CheckRequest request = Gsons.UNESCAPED.fromJson(context.standardInput(), CheckRequest.class);
+    if (request == null) {
+      throw CommandParser.usage("preflight is an internal command; use e2d config validate");
+    }
+    return context.print(Gsons.UNESCAPED.toJson(request.run(context.around().layout())) + "\n");
   }
 
   private int validate(Call call) throws E2dException {
     ConfigurationChoice choice = context.choice(call);
-    Checked node = context.checker().check(choice);
-    List<String> warnings = new ArrayList<>(node.warnings());
+    ChosenNode chosen = context.node(choice);
+    Checked node = chosen.read();
+    Preflight.Report report = chosen.validate();
+    report.require();
+    List<String> warnings = new ArrayList<>();
+    report.warnings().forEach(warning -> warnings.add(warning.toString()));
     context
         .disks(node.files())
         .awaited()

@@ -1,5 +1,6 @@
 package sh.crit.e2d.launcher.internal;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,18 +20,15 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
-import sh.crit.e2d.config.Conversion;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
-import sh.crit.e2d.config.StoredSettings;
 import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
-import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.owner.OwnerStamp;
 
 /** Checks configurations with the library that the configuration bundle also contains. */
@@ -64,7 +62,7 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /** Opens the plugins only if the configuration has settings for them. */
-  private PluginSettings plugins(LoadResult.Loaded loaded) {
+  PluginSettings plugins(LoadResult.Loaded loaded) {
     return loaded.configuration().get(Keys.PLUGIN_SETTINGS).isEmpty()
         ? new PluginSettings(List.of())
         : PluginSettings.in(layout.plugins());
@@ -80,22 +78,23 @@ final class LibraryChecker implements ConfigurationChecker {
    * @param result the validation result
    * @param missing what it refers to but no bundle provides, although the node may start
    */
-  private record Read(LoadResult result, List<ConfigurationProblem> missing) {}
+  record Read(LoadResult result, List<ConfigurationProblem> missing) {}
 
-  /**
-   * The data directory of a configuration with mistakes: that of a running appliance that was
-   * started with it, because the mistakes may be newer; otherwise the configured one.
-   */
   @Override
   public NodeFiles files(ConfigurationChoice choice) throws E2dException {
+    return new ChosenNode(layout, environment, choice).files();
+  }
+
+  /**
+   * The data directory of a running appliance that was started with this configuration, because the
+   * file may have changed since; otherwise the configured one.
+   */
+  NodeFiles locate(ConfigurationChoice choice) throws E2dException {
     ConfigurationLoader loader = new ConfigurationLoader(Set.of());
     LoadResult result = loader.load(source(choice), environment);
     if (result instanceof LoadResult.Loaded loaded) {
       NodeFiles told = new NodeFiles(loaded.configuration().dataDir());
-      // Also finds an appliance that was started with this file before its dataDir was changed.
-      return Files.exists(told.controlSocket())
-          ? told
-          : running(choice).map(NodeFiles::new).orElse(told);
+      return isInUse(told) ? told : running(choice).map(NodeFiles::new).orElse(told);
     }
     return running(choice)
         .or(() -> loader.dataDir(source(choice), environment))
@@ -103,8 +102,17 @@ final class LibraryChecker implements ConfigurationChecker {
         .orElseThrow(() -> unknown(result));
   }
 
+  /** A control socket proves nothing, because a copy of a data directory has one too. */
+  private static boolean isInUse(NodeFiles files) {
+    try {
+      return NodeProcesses.recordedAppliance(files).isPresent();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** The data directory of the appliance that runs with this file. */
-  private Optional<Path> running(ConfigurationChoice choice) {
+  Optional<Path> running(ConfigurationChoice choice) {
     return choice.text().isPresent()
         ? Optional.empty()
         : NodeProcesses.dataDir(layout.home(), choice.file());
@@ -120,7 +128,7 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /** Reads the bundles only for names other than the built-in ones. */
-  private Read load(ConfigurationSource source) throws E2dException {
+  Read load(ConfigurationSource source) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
     ConfigurationLoader loader =
         new ConfigurationLoader(
@@ -146,30 +154,6 @@ final class LibraryChecker implements ConfigurationChecker {
       return new Read(names.load(source, environment), missing);
     }
     return new Read(offered.only(loader).load(source, environment), List.of());
-  }
-
-  /** The commands about settings, for a configuration that no node uses. */
-  Command settings(ConfigurationSource source) {
-    StoredSettings.Loader loader =
-        new StoredSettings.Loader() {
-          @Override
-          public LoadResult load(ConfigurationSource content) throws E2dException {
-            Read read = LibraryChecker.this.load(content);
-            return read.result().with(List.of(), read.missing());
-          }
-
-          @Override
-          public Set<String> discoveryTypes() {
-            try {
-              return AvailableTypes.by(layout).types();
-            } catch (E2dException e) {
-              return Set.of();
-            }
-          }
-        };
-    return new StoredSettings(
-            source, loader, PluginSettings.in(layout.plugins()), layout.home(), environment)
-        .command();
   }
 
   /** Problems of discovery must not prevent a node with data from serving. */
@@ -223,20 +207,8 @@ final class LibraryChecker implements ConfigurationChecker {
     }
 
     @Override
-    public List<String> warnings() throws E2dException {
-      new Preflight.Report(plugins.problems(loaded), List.of()).require();
-      List<String> all = new ArrayList<>(require(machine.checkFiles(loaded)));
-      all.addAll(lines(Conversion.deprecated(loaded)));
-      all.addAll(lines(machine.checkMachine(loaded).warnings()));
-      return all.stream().distinct().toList();
-    }
-
-    @Override
     public List<String> preflight() throws E2dException {
-      return require(machine.check(loaded));
-    }
-
-    private List<String> require(Preflight.Report report) throws E2dException {
+      Preflight.Report report = machine.check(loaded);
       report.require();
       List<ConfigurationProblem> warnings = new ArrayList<>(loaded.warnings());
       warnings.addAll(missing);

@@ -2,6 +2,7 @@ package sh.crit.e2d.launcher.internal;
 
 import static sh.crit.e2d.commands.CommandParser.usage;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -111,6 +112,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
       throw usage("start cannot read standard input; use e2d run -c -, or start -c FILE");
     }
     Checked node = context.checker().check(choice);
+    requireSameDataDir(node, choice);
     DataDisks disks = context.disks(node.files());
     Starter starter = new Starter(context.around().layout(), node.files(), disks, context::say);
     Optional<Readiness> running = starter.alreadyRunning();
@@ -119,20 +121,28 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
       if (!late && StartWait.ownName(node).isEmpty()) {
         requireStartable(node);
       }
-      choice
-          .file()
-          .filter(file -> !context.last().remember(file))
-          .ifPresent(
-              file ->
-                  context.warn(
-                      file
-                          + " cannot be saved as the default here, so every command needs -c "
-                          + file));
+      choice.file().ifPresent(context::remember);
     }
     Readiness outcome = running.isPresent() ? running.get() : starter.start(choice, late);
     String text = running.isPresent() ? "already started: " + outcome.report() : outcome.report();
     context.around().out().println(call.json() ? outcome.json() : text);
     return outcome.serves() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
+  }
+
+  /**
+   * Without the service's variables, its file would start an empty cluster in the default
+   * directory.
+   */
+  private void requireSameDataDir(Checked node, ConfigurationChoice choice) throws E2dException {
+    Optional<Path> ofService = context.node(choice).dataDirOfService();
+    if (!context.around().environment().containsKey("E2D_DATA_DIR")
+        && ofService.filter(dir -> !dir.equals(node.files().dataDir())).isPresent()) {
+      throw usage(
+          "only the service's environment names the data directory "
+              + ofService.get()
+              + "; use systemctl start e2d, or set dataDir in "
+              + choice.label());
+    }
   }
 
   private void requireStartable(Checked node) throws E2dException {

@@ -19,7 +19,10 @@ import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.ConfigurationProblem;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.launcher.internal.doctor.Rendezvous;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
@@ -54,7 +57,7 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
         throw e;
       }
     }
-    DoctorView view = examine(call, choice, context.checker().check(choice));
+    DoctorView view = examine(call, choice, context.node(choice).read());
     context.print(
         (call.json() ? ViewJson.GSON.toJson(view) : DoctorText.of(view, TextLayout.PLAIN))
             + System.lineSeparator());
@@ -68,8 +71,8 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     List<HostPort> peers = peers(call, configuration);
     String name = configuration.get(Keys.NAME);
     String node = name.isEmpty() ? configuration.network().gossip().advertised().toString() : name;
-    List<Finding> findings = new ArrayList<>();
-    checked.warnings().forEach(warning -> findings.add(ofConfiguration(node, warning)));
+    List<Finding> findings =
+        new ArrayList<>(ofConfiguration(node, context.node(choice).validate()));
     findings.add(ofDisk(node, checked));
     LimitChecks limits = new LimitChecks(node, ProcessHandle.current().pid(), "this command");
     findings.add(limits.memory(configuration.quotaBytes()));
@@ -148,15 +151,23 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
         .orElse(Files.notExists(files.member()) ? WAIT : Duration.ZERO);
   }
 
-  /** The remedy of such a warning follows its first semicolon. */
-  private static Finding ofConfiguration(String node, String warning) {
-    String[] parts = warning.split("; ", 2);
+  private static List<Finding> ofConfiguration(String node, Preflight.Report report)
+      throws E2dException {
+    // The other checks cannot run with unusable certificates or plugins.
+    List<Key<?>> needed =
+        Keys.all().stream().filter(key -> key.fullName().matches("(tls|plugins)\\..*")).toList();
+    report.tolerating(problem -> !problem.isAbout(needed), "").require();
+    return Stream.concat(
+            report.problems().stream().map(each -> ofConfiguration(node, Result.FAILED, each)),
+            report.warnings().stream().map(each -> ofConfiguration(node, Result.WARNING, each)))
+        .toList();
+  }
+
+  /** The remedy of a problem follows its first semicolon. */
+  private static Finding ofConfiguration(String node, Result result, ConfigurationProblem problem) {
+    String[] parts = problem.toString().split("; ", 2);
     return new Finding(
-        node,
-        "configuration",
-        Result.WARNING,
-        parts[0],
-        parts.length > 1 ? parts[1] : "change that key");
+        node, "configuration", result, parts[0], parts.length > 1 ? parts[1] : "change that key");
   }
 
   private static List<HostPort> peers(Call call, Configuration configuration) throws E2dException {

@@ -17,6 +17,8 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.node.LastConfiguration;
+import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.launcher.internal.process.SystemService;
 import sh.crit.e2d.spi.command.Call;
 
 /**
@@ -24,7 +26,7 @@ import sh.crit.e2d.spi.command.Call;
  * configuration.
  */
 final class ProgramContext {
-  static final Path SYSTEM_WIDE = Path.of("/etc/e2d.yaml");
+  static final Path SYSTEM_WIDE = SystemService.DEFAULT_FILE;
   static final int SUCCESS = 0;
   static final int DEGRADED = 1;
 
@@ -107,7 +109,7 @@ final class ProgramContext {
           ? ConfigurationChoice.ofText(standardInput())
           : ConfigurationChoice.ofFile(around.resolve(given.get()));
     }
-    Optional<Path> remembered = last().recall();
+    Optional<Path> remembered = serviceFile().or(last()::recall);
     if (remembered.isPresent()) {
       return ConfigurationChoice.ofFile(remembered.get());
     }
@@ -116,7 +118,42 @@ final class ProgramContext {
         : ConfigurationChoice.builtIn();
   }
 
-  LastConfiguration last() {
+  /**
+   * The file that root and the service's user always mean when they call the installed e2d without
+   * -c.
+   */
+  private Optional<Path> serviceFile() {
+    if (!around.layout().home().equals(SystemService.HOME)) {
+      return Optional.empty();
+    }
+    return SystemService.installed()
+        .filter(
+            service ->
+                SystemService.isRoot() || service.user().equals(System.getProperty("user.name")))
+        .map(SystemService::file)
+        .filter(
+            file ->
+                Files.exists(file)
+                    || NodeProcesses.dataDir(SystemService.HOME, Optional.of(file)).isPresent());
+  }
+
+  /** Makes a file the default of later commands, or warns that they need -c. */
+  void remember(Path file) {
+    Optional<Path> service = serviceFile();
+    if (service.isEmpty() && !last().remember(file)) {
+      warn(file + " cannot be saved as the default here, so every command needs -c " + file);
+    } else if (service.isPresent() && !service.get().equals(file)) {
+      warn(
+          "commands without -c, including e2d stop, address the service; for this node, add -c "
+              + file);
+    }
+  }
+
+  ChosenNode node(ConfigurationChoice choice) {
+    return new ChosenNode(around.layout(), around.environment(), choice);
+  }
+
+  private LastConfiguration last() {
     return new LastConfiguration(around.layout(), around.environment());
   }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
@@ -23,9 +24,12 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.ReportFile;
 import sh.crit.e2d.config.ConfigurationFile;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.TypedChanges;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
+import sh.crit.e2d.launcher.internal.client.ShellKeyboard;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.Readiness;
 import sh.crit.e2d.launcher.internal.node.StartWait;
@@ -56,15 +60,26 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
   private int shell(Call call) throws E2dException {
     ConfigurationChoice choice = context.choice(call);
     NodeFiles files = context.checker().files(choice);
-    Call.Editor editor =
-        ConfigurationFile.forShell(
-            LibraryChecker.source(choice), context.around().environment(), isOwn(files));
     ClientTimeouts timeout = timeout(call, context.catalog());
     boolean typed = call.arguments().isEmpty();
-    if (typed && context.around().keyboard() && context.around().screen()) {
-      return new ShellClient(files, timeout, editor).run();
+    boolean interactive = typed && context.around().keyboard() && context.around().screen();
+    TypedChanges changes = new TypedChanges();
+    ShellKeyboard keyboard = new ShellKeyboard(changes::add, context.around().out());
+    ConfigurationSource source = LibraryChecker.source(choice);
+    Map<String, String> environment = context.around().environment();
+    Call.Editor editor =
+        isOwn(files)
+            ? ConfigurationFile.forOwnNode(source, environment)
+            : ConfigurationFile.forShell(
+                source,
+                environment,
+                changes,
+                question -> interactive && keyboard.confirm(question));
+    if (interactive) {
+      return new ShellClient(files, timeout, editor, keyboard).run();
     }
     String lines = typed ? context.standardInput() : String.join(" ", call.arguments());
+    changes.add(lines);
     return new ControlClient(files, timeout, context.around().screen(), editor)
         .line(lines, call.json(), context.around().out(), context.around().err());
   }

@@ -22,7 +22,6 @@ import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
-import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.TextLayout;
@@ -52,7 +51,7 @@ record SettingsCommands(ProgramContext context) implements ProgramCommand {
     if (answered.isPresent()) {
       return answered.getAsInt();
     }
-    CommandResult<?> result = stored(source).run(call);
+    CommandResult<?> result = context.node(choice).settings().run(call);
     String text =
         call.json() ? Gsons.UNESCAPED.toJson(result.value()) : result.text(TextLayout.PLAIN);
     return context.print(text + System.lineSeparator());
@@ -136,17 +135,12 @@ record SettingsCommands(ProgramContext context) implements ProgramCommand {
     }
   }
 
-  private Command stored(ConfigurationSource source) {
-    return new LibraryChecker(context.around().layout(), context.around().environment())
-        .settings(source);
-  }
-
   @Override
   public List<String> complete(Call call) {
     try {
       boolean piped = call.value("--config").equals(ProgramContext.STANDARD_INPUT);
       ConfigurationChoice choice = piped ? ConfigurationChoice.builtIn() : context.choice(call);
-      return stored(LibraryChecker.source(choice)).complete(call);
+      return context.node(choice).settings().complete(call);
     } catch (E2dException e) {
       return List.of();
     }

@@ -40,7 +40,11 @@ class LibraryCheckerTest {
     Files.createDirectories(data.resolve("member/wal"));
     assertEquals(
         lacks + "; the node starts nevertheless, because it has data",
-        checker.check(choice).warnings().get(0));
+        new NextStart(appliance.layout(), Map.of(), choice)
+            .validate()
+            .warnings()
+            .get(0)
+            .toString());
   }
 
   @Test

@@ -11,8 +11,17 @@ import sh.crit.e2d.spi.command.TextStyle;
  * The answer of {@code config set} and {@code config unset}.
  *
  * @param written whether the file had to be changed
+ * @param changes the keys that the command names
+ * @param alsoChanged the other keys whose effective values have changed
+ * @param risks the ways in which more data can be lost than before
  */
-record ChangeReport(String file, boolean written, List<Result> changes, List<String> warnings) {
+record ChangeReport(
+    String file,
+    boolean written,
+    List<Result> changes,
+    List<Result> alsoChanged,
+    List<String> risks,
+    List<String> warnings) {
 
   /** When a value takes effect. */
   enum When {
@@ -35,7 +44,14 @@ record ChangeReport(String file, boolean written, List<Result> changes, List<Str
    * @param effect a {@link When} in lower case
    * @param sameOnAllNodes whether all nodes of a cluster need the same value
    */
-  record Result(String key, String value, String effect, boolean sameOnAllNodes) {
+  record Result(String key, String value, String previous, String effect, boolean sameOnAllNodes) {
+    private void print(TextBuilder page, String what) {
+      When when = When.valueOf(effect.toUpperCase(Locale.ROOT));
+      page.copyable(
+          when == When.NOW ? TextStyle.GOOD : TextStyle.PLAIN,
+          key + what + ". This " + when.words + ".");
+    }
+
     boolean isNewStore() {
       boolean url = key.equals(Keys.SNAPSHOT_FILE.fullName()) && !value.isEmpty();
       return (url || key.equals(Keys.S3_ENDPOINT.fullName())) && effect.equals("now");
@@ -45,11 +61,15 @@ record ChangeReport(String file, boolean written, List<Result> changes, List<Str
   String text(TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     for (Result each : changes) {
-      String what = each.value().isEmpty() ? " is not set" : " is " + each.value();
-      When when = When.valueOf(each.effect().toUpperCase(Locale.ROOT));
-      page.copyable(
-          when == When.NOW ? TextStyle.GOOD : TextStyle.PLAIN,
-          each.key() + what + ". This " + when.words + ".");
+      each.print(page, each.value().isEmpty() ? " is not set" : " is " + each.value());
+    }
+    for (Result each : alsoChanged) {
+      each.print(
+          page,
+          " also changes, from "
+              + SettingTable.word(each.previous())
+              + " to "
+              + SettingTable.word(each.value()));
     }
     page.copyable(
         TextStyle.PLAIN, written ? "Saved in " + file + "." : file + " needed no change.");
@@ -66,6 +86,8 @@ record ChangeReport(String file, boolean written, List<Result> changes, List<Str
               + screen.caller()
               + "snapshot makes one.");
     }
-    return page.list("Warnings", TextStyle.WARN, warnings).text();
+    return page.list("More data is now at risk", TextStyle.WARN, risks)
+        .list("Warnings", TextStyle.WARN, warnings)
+        .text();
   }
 }

@@ -2,14 +2,11 @@ package sh.crit.e2d.config.internal.command;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
-import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
@@ -21,7 +18,6 @@ import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.MessageText;
-import sh.crit.e2d.config.internal.model.SharedSettings;
 import sh.crit.e2d.spi.command.Call;
 
 /**
@@ -47,17 +43,29 @@ record FileChange(Settings settings, List<SettingChange> changes) {
     if (!result.problems().isEmpty()) {
       throw Refusals.refused(first(result.problems()));
     }
+    Optional<Settings.State> before = stateIfValid();
     boolean differs = !edited.equals(content.text());
     if (differs) {
       call.editor().apply(new EditRequest(file, content.digest(), changes).words());
     }
     settings.adopt(changes);
-    SettingTable table = new SettingTable(settings.state(), settings.plugins());
+    ChangeEffects effects = new ChangeEffects(before, settings.state(), settings.plugins());
     return new ChangeReport(
         file.toString(),
         differs,
-        changes.stream().map(change -> result(change, table, differs)).toList(),
+        changes.stream().map(change -> effects.of(change, differs)).toList(),
+        effects.besides(changes),
+        effects.risks(),
         result.warnings().stream().map(ConfigurationProblem::toString).distinct().toList());
+  }
+
+  /** Empty if the file has a mistake, which this change corrects. */
+  private Optional<Settings.State> stateIfValid() {
+    try {
+      return Optional.of(settings.state());
+    } catch (E2dException e) {
+      return Optional.empty();
+    }
   }
 
   private void requireDeclared(SettingChange change) throws E2dException {
@@ -101,34 +109,10 @@ record FileChange(Settings settings, List<SettingChange> changes) {
   /** A problem with a new value is told without its line, which the file has not got. */
   private String first(List<ConfigurationProblem> problems) {
     for (ConfigurationProblem problem : problems) {
-      String key = problem.origin().key();
-      if (changes.stream()
-          .flatMap(change -> change.key().names())
-          .anyMatch(name -> key.matches(Pattern.quote(name) + "([.\\[].*)?"))) {
-        return key + ": " + problem.message();
+      if (problem.isAbout(SettingChange.keys(changes))) {
+        return problem.origin().key() + ": " + problem.message();
       }
     }
     return problems.get(0).toString();
-  }
-
-  private static ChangeReport.Result result(
-      SettingChange change, SettingTable table, boolean written) {
-    SettingTable.Row row = table.row(change);
-    ChangeReport.When when = ChangeReport.When.NOW;
-    if (!table.state().running()) {
-      when = ChangeReport.When.START;
-    } else if (row.waits()) {
-      when = ChangeReport.When.RESTART;
-    } else if (written
-        && change.key().effect() == Key.Effect.IN_TURN
-        && !table.state().inForce().configuration().isCompanion()) {
-      when = ChangeReport.When.IN_TURN;
-    }
-    return new ChangeReport.Result(
-        row.key(),
-        row.atRestart(),
-        when.name().toLowerCase(Locale.ROOT),
-        SharedSettings.isShared(change.key())
-            && table.state().atRestart().configuration().requiredClusterSize() > 1);
   }
 }

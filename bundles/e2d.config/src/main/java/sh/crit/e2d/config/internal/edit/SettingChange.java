@@ -113,6 +113,11 @@ public record SettingChange(Key<?> key, String entry, Optional<String> text) {
     return new E2dException(ErrorCode.BAD_USAGE, "config.change", "arguments", message);
   }
 
+  /** The keys that these changes set or remove. */
+  public static List<Key<?>> keys(List<SettingChange> changes) {
+    return changes.stream().<Key<?>>map(SettingChange::key).toList();
+  }
+
   /** The name by which a command addresses it. */
   public String name() {
     return entry.isEmpty() ? key.fullName() : key + "." + entry;

@@ -11,6 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.ValueOrigin;
@@ -81,8 +83,12 @@ public final class AddressCheck {
                         + " enter the name into DNS or /etc/hosts"));
   }
 
-  /** Reports a problem if nothing can listen on the address. */
-  public void free(Listener listener, ValueOrigin origin) {
+  /**
+   * Reports a problem if nothing can listen on the address.
+   *
+   * @param own the processes that release their ports before the address is needed
+   */
+  public void free(Listener listener, ValueOrigin origin, Supplier<Stream<ProcessHandle>> own) {
     Optional<InetAddress> address = hosts.resolve(listener.bindHost());
     if (address.isEmpty()) {
       problems.error(origin, unresolved(listener.bindHost()));
@@ -93,11 +99,15 @@ public final class AddressCheck {
               + " is a bad address: it is not on this machine; write one that is, or 0.0.0.0:"
               + listener.port());
     } else {
-      bind(new InetSocketAddress(address.get(), listener.port()), listener, origin);
+      bind(new InetSocketAddress(address.get(), listener.port()), listener, origin, own);
     }
   }
 
-  private void bind(InetSocketAddress address, Listener listener, ValueOrigin origin) {
+  private void bind(
+      InetSocketAddress address,
+      Listener listener,
+      ValueOrigin origin,
+      Supplier<Stream<ProcessHandle>> own) {
     HostPort shown = new HostPort(listener.bindHost(), listener.port());
     try (ServerSocket socket = new ServerSocket()) {
       // Connections of an ended process may linger, but they do not block the address.
@@ -108,7 +118,7 @@ public final class AddressCheck {
         problems.error(
             origin,
             shown + " needs a privileged user; choose a port above " + LAST_PRIVILEGED_PORT);
-      } else {
+      } else if (!ListeningSockets.heldOnlyBy(own.get().toList(), address)) {
         problems.error(
             ErrorCode.ADDRESS_IN_USE,
             origin,

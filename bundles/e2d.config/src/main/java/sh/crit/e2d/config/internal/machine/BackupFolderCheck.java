@@ -10,8 +10,8 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Checks the folder of backups with a {@code file} URL. Only warns, because a node serves whatever
- * its store is like.
+ * Checks the folder of backups with a {@code file} URL. A node starts even if its store is
+ * unusable.
  */
 public final class BackupFolderCheck {
   private final Problems problems;
@@ -20,8 +20,12 @@ public final class BackupFolderCheck {
     this.problems = problems;
   }
 
-  /** Warns if backups cannot be written, or would be lost together with the data. */
-  public void check(Configuration configuration, ValueOrigin origin) {
+  /**
+   * Reports if backups cannot be written, or would be lost together with the data.
+   *
+   * @param required whether a folder that cannot be written is a mistake instead of a warning
+   */
+  public void check(Configuration configuration, ValueOrigin origin, boolean required) {
     Optional<Path> folder =
         configuration.get(Keys.SNAPSHOT_FILE).flatMap(BackupFolderCheck::folder);
     if (folder.isEmpty()) {
@@ -36,8 +40,11 @@ public final class BackupFolderCheck {
       problems.warn(
           origin,
           path + " is within the data directory, so backups are lost with the data; write another");
-    } else if (!Files.isDirectory(nearest) || !Files.isWritable(nearest)) {
-      problems.warn(
+    } else if (!Files.isDirectory(nearest)
+        || !Files.isWritable(nearest)
+        || DataDirCheck.holdsNoFiles(nearest)) {
+      problems.add(
+          required,
           origin,
           nearest
               + " is not a directory that this user can write to, so no backup can be made; change"

@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.machine;
 
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -36,7 +37,11 @@ public final class DataDirCheck {
 
   /** Reports what prevents its use. */
   public void check(Path dataDir, ValueOrigin origin) {
-    if (Files.isDirectory(dataDir)) {
+    if (Files.isDirectory(dataDir)
+        && !Files.exists(new NodeFiles(dataDir).home())
+        && holdsNoFiles(dataDir)) {
+      refuse(origin, dataDir + " is a virtual file system; write a directory on a disk");
+    } else if (Files.isDirectory(dataDir)) {
       existing(dataDir, origin);
     } else if (Files.exists(dataDir, LinkOption.NOFOLLOW_LINKS)) {
       String what = Files.exists(dataDir) ? " is not a directory" : " is a link that leads nowhere";
@@ -49,7 +54,9 @@ public final class DataDirCheck {
   /** etcd starts in a directory that others can read, and logs the same warning. */
   private void existing(Path dataDir, ValueOrigin origin) {
     if (!Files.isWritable(dataDir) || !Files.isReadable(dataDir) || !Files.isExecutable(dataDir)) {
-      refuse(origin, dataDir + " is not writable for this user; change its owner");
+      refuse(
+          origin,
+          dataDir + " is not writable for this user; " + remedy(dataDir, "change its owner"));
       return;
     }
     try {
@@ -93,19 +100,42 @@ public final class DataDirCheck {
               + " cannot be created: "
               + nearest
               + " is a virtual file system; write a directory on a disk");
-    } else if (!Files.isWritable(nearest) || !Files.isExecutable(nearest)) {
+    } else if (!Files.isExecutable(nearest)) {
+      refuse(
+          origin,
+          dataDir
+              + " cannot be created: this user cannot enter "
+              + nearest
+              + "; write another path, for example below /var/lib");
+    } else if (!Files.isWritable(nearest)) {
       refuse(
           origin,
           dataDir
               + " cannot be created: "
               + nearest
-              + " is not writable for this user; create the directory yourself, or write another"
-              + " path");
+              + " is not writable for this user; "
+              + remedy(
+                  nearest,
+                  "create the directory and make "
+                      + System.getProperty("user.name")
+                      + " its owner, or write another path"));
+    }
+  }
+
+  /** Changing the owner does not help where systemd has made a directory read-only. */
+  private static String remedy(Path directory, String usual) {
+    try {
+      directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+      return usual;
+    } catch (IOException e) {
+      return String.valueOf(e.getMessage()).contains("Read-only")
+          ? "it is read-only for e2d, so write another path, for example below /var/lib"
+          : usual;
     }
   }
 
   /** Virtual file systems of the kernel, which store nothing. */
-  private static boolean holdsNoFiles(Path directory) {
+  static boolean holdsNoFiles(Path directory) {
     try {
       return VIRTUAL.contains(Files.getFileStore(directory).type());
     } catch (IOException e) {

@@ -27,6 +27,7 @@ public final class EtcdBinaryCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_BYTES = 4096;
   private static final int QUOTED = 80;
+  private static final String REMEDY = "; write the path of an etcd that this user can execute";
 
   private final Optional<Path> e2dHome;
   private final Map<String, String> environment;
@@ -50,17 +51,22 @@ public final class EtcdBinaryCheck {
       return;
     }
     Path binary = configured.get();
-    String right = "; write the path of an etcd that this user can execute";
-    if (Files.isDirectory(binary)) {
-      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is a directory" + right);
-    } else if (Files.notExists(binary)) {
-      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " does not exist" + right);
-    } else if (!Files.isExecutable(binary)) {
-      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is not executable" + right);
-    } else {
+    checkFile(binary, origin, problems);
+    if (!Files.isDirectory(binary) && Files.isExecutable(binary)) {
       noEtcd(binary)
           .ifPresent(
-              what -> problems.error(ErrorCode.ETCD_MISSING, origin, binary + " " + what + right));
+              what -> problems.error(ErrorCode.ETCD_MISSING, origin, binary + " " + what + REMEDY));
+    }
+  }
+
+  /** Checks a configured binary without running it. */
+  static void checkFile(Path binary, ValueOrigin origin, Problems problems) {
+    if (Files.isDirectory(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is a directory" + REMEDY);
+    } else if (Files.notExists(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " does not exist" + REMEDY);
+    } else if (!Files.isExecutable(binary)) {
+      problems.error(ErrorCode.ETCD_MISSING, origin, binary + " is not executable" + REMEDY);
     }
   }
 

@@ -65,6 +65,15 @@ public final class Problems {
     return errors.size() >= MAX;
   }
 
+  /** Adds a mistake if {@code refused} is true, and otherwise a warning. */
+  public void add(boolean refused, ValueOrigin origin, String message) {
+    if (refused) {
+      error(origin, message);
+    } else {
+      warn(origin, message);
+    }
+  }
+
   /** Adds a warning. */
   public void warn(ValueOrigin origin, String message) {
     warnings.add(new ConfigurationProblem(ErrorCode.BAD_CONFIGURATION, printable(origin), message));

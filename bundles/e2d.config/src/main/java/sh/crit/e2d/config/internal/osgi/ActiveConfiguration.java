@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.osgi;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,10 @@ import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.edit.SettingChange;
@@ -32,7 +35,7 @@ import sh.crit.e2d.config.internal.schema.Pid;
 
 /**
  * Decides which configuration is in force, from the file and the direct changes in Config Admin,
- * and publishes it. One thread at a time, except for {@link #notices}.
+ * and publishes it. One thread at a time, unless a method says otherwise.
  */
 final class ActiveConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationPublisher.class);
@@ -44,6 +47,7 @@ final class ActiveConfiguration {
 
   private final Map<String, String> environment;
   private final Providers providers;
+  private final Optional<Path> home;
   private final DeclaredSettings declared;
   private final ConfigAdminWriter writer;
   private final HandoverState successor;
@@ -54,7 +58,7 @@ final class ActiveConfiguration {
   /** The last content of the file that was accepted, without and with the direct changes. */
   private LoadResult.Loaded stored;
 
-  private LoadResult.Loaded applied;
+  private volatile LoadResult.Loaded applied;
 
   /** The last content with which a node could start, although a running one may have refused it. */
   private LoadResult.Loaded startable;
@@ -75,6 +79,7 @@ final class ActiveConfiguration {
       ConfigurationLoader loader) {
     this.environment = environment;
     this.providers = new Providers(context);
+    this.home = Optional.ofNullable(context.getProperty("e2d.home")).map(Path::of);
     this.declared = declared;
     this.writer = new ConfigAdminWriter(admin);
     this.successor = new HandoverState(context, admin);
@@ -110,6 +115,7 @@ final class ActiveConfiguration {
     return problems;
   }
 
+  /** Any thread. */
   List<String> notices() {
     return ofFile;
   }
@@ -149,6 +155,27 @@ final class ActiveConfiguration {
         : result;
   }
 
+  /** Checks whether this machine could start the node after a change of these keys. Any thread. */
+  Preflight.Report checkMachine(LoadResult.Loaded loaded, List<Key<?>> keys) {
+    Optional<LoadResult.Loaded> before = applied().or(() -> inForce().map(loaded::with));
+    return new Preflight(home, environment)
+        .checkChange(before, loaded, keys, inForce().orElse(loaded.configuration()).dataDir());
+  }
+
+  /**
+   * Rejects an edit with which the next start would fail. The launcher has checked the first
+   * configuration, and a newly detected address is not an edit.
+   */
+  private LoadResult runnable(LoadResult result) {
+    if (inForce == null || !(result instanceof LoadResult.Loaded loaded)) {
+      return result;
+    }
+    boolean unedited =
+        loaded.configuration().equals(inForce)
+            || (applied != null && loaded.given().equals(applied.given()));
+    return unedited ? result : result.with(checkMachine(loaded, List.of()).problems(), List.of());
+  }
+
   /** Reads the file. It decides the values of these changes, and all that it has changed itself. */
   void reload(ConfigurationSource source, List<SettingChange> decided) {
     LoadResult result = loader().load(source, environment);
@@ -158,6 +185,8 @@ final class ActiveConfiguration {
           (stored == null ? direct : direct.untouched(stored, file)).without(decided);
       LoadResult both = combined(file, left);
       result = judged(both instanceof LoadResult.Loaded ? both : file);
+      // A command has checked the machine before it wrote the file.
+      result = decided.isEmpty() ? runnable(result) : result;
       if (result instanceof LoadResult.Loaded accepted) {
         takenBack = decided.isEmpty() ? takenBack : Optional.empty();
         if (both instanceof LoadResult.Rejected) {
@@ -207,7 +236,7 @@ final class ActiveConfiguration {
       throw new IllegalArgumentException("the file has a mistake; correct that first");
     }
     DirectChanges all = direct.and(changes);
-    LoadResult result = judged(combined(stored, all));
+    LoadResult result = runnable(judged(combined(stored, all)));
     if (!(result instanceof LoadResult.Loaded accepted)) {
       throw new IllegalArgumentException(reason(result.problems().get(0)));
     }

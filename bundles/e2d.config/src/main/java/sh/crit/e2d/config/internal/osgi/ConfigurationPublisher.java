@@ -64,6 +64,7 @@ public final class ConfigurationPublisher
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration DELIVERY = Duration.ofSeconds(45);
+  private static final int POLLS_PER_RETRY = 5;
   private static final int MAY_DECLARE =
       BundleEvent.INSTALLED | BundleEvent.UPDATED | BundleEvent.UNINSTALLED;
   private static final int MAY_PROVIDE =
@@ -82,6 +83,7 @@ public final class ConfigurationPublisher
   private final ServiceRegistration<SynchronousConfigurationListener> writes;
   private volatile Optional<ConfigFilePoller> manifest = Optional.empty();
   private volatile boolean rejected;
+  private long polls;
 
   /** Reads the framework properties, publishes the configuration, and starts to watch the file. */
   @Activate
@@ -108,7 +110,7 @@ public final class ConfigurationPublisher
     context.addBundleListener(plugins);
     this.writes =
         context.registerService(SynchronousConfigurationListener.class, this::written, null);
-    List<Runnable> checks = new ArrayList<>(List.of(address::poll));
+    List<Runnable> checks = new ArrayList<>(List.of(address::poll, this::retry));
     watch.ifPresent(file -> checks.add(file::poll));
     checks.add(() -> manifest.ifPresent(ConfigFilePoller::poll));
     this.poller = new Poller(interval, checks);
@@ -116,6 +118,13 @@ public final class ConfigurationPublisher
 
   private ConfigurationLoader loader() {
     return new ConfigurationLoader(knownTypes(context), scheme -> true);
+  }
+
+  /** A rejected file can become valid without an edit, for example when a port is released. */
+  private void retry() {
+    if (rejected && ++polls % POLLS_PER_RETRY == 0) {
+      watch.ifPresent(ConfigFilePoller::reportAgain);
+    }
   }
 
   /** A loader keeps what it has found out about this machine, so a new one is needed. */
@@ -246,8 +255,7 @@ public final class ConfigurationPublisher
     if (!(result instanceof LoadResult.Loaded loaded)) {
       return result;
     }
-    Optional<Path> home = Optional.ofNullable(context.getProperty("e2d.home")).map(Path::of);
-    Preflight.Report report = new Preflight(home, environment).checkChange(loaded, changes);
+    Preflight.Report report = active.checkMachine(loaded, SettingChange.keys(changes));
     return loaded.with(report.problems(), report.warnings());
   }
 

@@ -1,16 +1,11 @@
 package sh.crit.e2d.config.internal.osgi;
 
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.Preflight;
-import sh.crit.e2d.config.internal.machine.DatabaseQuota;
 
 /** Finds the changes in a valid configuration that would harm a running cluster. */
 final class HarmfulChanges {
@@ -28,29 +23,7 @@ final class HarmfulChanges {
               loaded.origin("companion"),
               "cannot be added or removed while the node runs; stop the node first"));
     }
-    return Stream.of(lostSize(loaded), lowQuota(loaded), badCertificates(loaded))
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  /** Checks changed certificates before etcd is restarted for them. */
-  private List<ConfigurationProblem> badCertificates(LoadResult.Loaded loaded) {
-    return inForce.certificates().equals(loaded.configuration().certificates())
-        ? List.of()
-        : new Preflight(Optional.empty(), Map.of()).checkFiles(loaded).problems();
-  }
-
-  /** Only a lower quota is rejected: a database that is full already must not block other keys. */
-  private List<ConfigurationProblem> lowQuota(LoadResult.Loaded loaded) {
-    Configuration now = loaded.configuration();
-    return now.quotaBytes() < inForce.quotaBytes()
-        ? DatabaseQuota.problem(now).stream()
-            .map(
-                problem ->
-                    new ConfigurationProblem(
-                        ErrorCode.BAD_CONFIGURATION, loaded.origin(Keys.ETCD_FLAGS), problem))
-            .toList()
-        : List.of();
+    return lostSize(loaded);
   }
 
   /** Deleting the line with the cluster size must not remove members of a running cluster. */

@@ -7,11 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Pair;
 import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
@@ -24,6 +28,10 @@ import sh.crit.e2d.config.internal.model.Problems;
  * is started.
  */
 public final class EtcdFlags {
+  /** The flags with which etcd opens additional ports. */
+  public static final List<String> LISTENING =
+      List.of("listen-metrics-urls", "listen-client-http-urls");
+
   private static final String OWN = "is set by e2d itself; remove it";
   private static final String FOUNDING =
       "is set by e2d, which founds and joins clusters; remove it";
@@ -135,6 +143,27 @@ public final class EtcdFlags {
       flags.put(ELECTION, Integer.toString(10 * heartbeat));
     } else if (election >= 10 && election < 500 && !flags.containsKey(HEARTBEAT)) {
       flags.put(HEARTBEAT, Integer.toString(election / 10));
+    }
+  }
+
+  /** The addresses in one of the {@link #LISTENING} flags. */
+  public static Stream<Listener> listeners(Map<String, String> flags, String flag) {
+    return Stream.of(flags.getOrDefault(flag, "").split(","))
+        .flatMap(url -> listener(url.strip()).stream());
+  }
+
+  /** Empty for a socket file, for any free port, and for a mistake, which etcd reports itself. */
+  private static Optional<Listener> listener(String url) {
+    if (!url.matches("https?://.*:\\d+")) {
+      return Optional.empty();
+    }
+    try {
+      Address at = Address.ofPeer(url, 0);
+      String host = at.host().isEmpty() ? Address.ANY : at.host();
+      String bound = host.equals("localhost") ? "127.0.0.1" : host;
+      return Optional.of(new Listener(bound, new HostPort(bound, at.port()), false));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
     }
   }
 

@@ -150,29 +150,12 @@ final class NetworkContradictions {
 
   /** Checks the ports that etcd opens only because of {@code etcd.flags}. */
   private void checkFlags(Configuration configuration, Key<?> key, Listener own) {
-    for (String flag : List.of("listen-metrics-urls", "listen-client-http-urls")) {
-      String urls = configuration.get(Keys.ETCD_FLAGS).getOrDefault(flag, "");
+    for (String flag : EtcdFlags.LISTENING) {
       if (values.isValid(key)
-          && Stream.of(urls.split(","))
-              .flatMap(url -> listener(url.strip()).stream())
+          && EtcdFlags.listeners(configuration.get(Keys.ETCD_FLAGS), flag)
               .anyMatch(other -> clash(own, other))) {
         values.refuse(Keys.ETCD_FLAGS, flag + " " + taken(own, key));
       }
-    }
-  }
-
-  /** Empty for a socket file, for any free port, and for a mistake, which etcd reports itself. */
-  private static Optional<Listener> listener(String url) {
-    if (!url.matches("https?://.*:\\d+")) {
-      return Optional.empty();
-    }
-    try {
-      Address at = Address.ofPeer(url, 0);
-      String host = at.host().isEmpty() ? Address.ANY : at.host();
-      String bound = host.equals("localhost") ? "127.0.0.1" : host;
-      return Optional.of(new Listener(bound, new HostPort(bound, at.port()), false));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
     }
   }
 

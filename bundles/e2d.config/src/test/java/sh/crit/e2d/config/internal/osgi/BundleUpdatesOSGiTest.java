@@ -17,12 +17,16 @@ class BundleUpdatesOSGiTest extends PublisherFixture {
     Files.writeString(file, "dataDir: /old\nrequiredClusterSize: 3\n" + more + peers);
     publish();
     publisher.deactivate();
-    Files.writeString(file, "dataDir: /new\nrequiredClusterSize: 3\n" + more + peers);
+    Files.writeString(file, "dataDir: " + directory + "\nrequiredClusterSize: 3\n" + more + peers);
     long before = changes(CORE);
     publish();
     assertEquals("/old", property(CORE, "dataDir"));
     assertEquals(before, changes(CORE));
-    assertTrue(publisher.warnings().get(0).contains("dataDir changed from /old to /new; takes"));
+    assertTrue(
+        publisher
+            .warnings()
+            .get(0)
+            .contains("dataDir changed from /old to " + directory + "; takes"));
     publisher.deactivate();
 
     Files.writeString(file, "dataDir: /old\n" + more + peers);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.service.cm.Configuration;
+import sh.crit.e2d.testkit.net.FreePorts;
 
 /** The publisher in a real framework with the real Config Admin. */
 class ConfigurationPublisherOSGiTest extends PublisherFixture {
@@ -111,7 +112,8 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
   void reportsAChangeThatNeedsARestartWithoutPublishingIt() throws Exception {
     write("name: node-1\n");
     publish();
-    write("name: node-2\nclientAddr: :3379\nhealthCheckTimeout: 9m\n");
+    int port = FreePorts.next();
+    write("name: node-2\nclientAddr: :" + port + "\nhealthCheckTimeout: 9m\n");
     await()
         .atMost(PATIENCE)
         .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
@@ -121,7 +123,9 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
             file
                 + ":1: name changed from node-1 to node-2; takes effect after bin/stop and bin/start",
             file
-                + ":2: clientAddr changed from 0.0.0.0:2379 to 0.0.0.0:3379; takes effect after bin/stop and bin/start"),
+                + ":2: clientAddr changed from 0.0.0.0:2379 to 0.0.0.0:"
+                + port
+                + "; takes effect after bin/stop and bin/start"),
         logged(Level.WARN));
     assertEquals(logged(Level.WARN), publisher.warnings());
     assertEquals("node-1", property(CORE, "name"));

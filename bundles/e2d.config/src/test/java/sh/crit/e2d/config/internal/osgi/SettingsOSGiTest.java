@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +56,7 @@ class SettingsOSGiTest extends PublisherFixture {
   private String run(String line) throws E2dException {
     List<String> words = List.of(line.split(" "));
     Call call = new Call("config " + words.get(0), words.subList(1, words.size()), Map.of());
-    Call.Editor editor =
-        ConfigurationFile.forShell(new ConfigurationSource.File(file), Map.of(), true);
+    Call.Editor editor = ConfigurationFile.forOwnNode(new ConfigurationSource.File(file), Map.of());
     return new ConfigCommand(publisher).run(call.with(editor)).text(TextLayout.PLAIN);
   }
 
@@ -113,6 +114,43 @@ class SettingsOSGiTest extends PublisherFixture {
     assertTrue(answer.get(2).contains("in its turn"), answer.get(2));
     assertEquals("name one " + file + ":1; a restart would use two", row("name"));
     assertTrue(Files.readString(file).startsWith("name: two # mine\n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          set snapshot.interval 1h              | true  | snapshot.deltaInterval also changes, from 10s to 0.
+          set snapshot.deltaInterval 1m         | true  | Up to 1m of writes can be lost, instead of 10s.
+          set snapshot.interval 0               | true  | only on request
+          unset snapshot.file                   | true  | No backups are made
+          set snapshot.keep.daily 48h           | true  | Retention is shorter (snapshot.keep.daily)
+          set snapshot.deltaInterval 2s         | false | snapshot.deltaInterval is 2s.
+          set etcd.flags log-level=warn         | false | etcd.flags.snapshot-count also changes, from 9 to nothing.
+          set etcd.flags.heartbeat-interval 300 | false | etcd.flags.election-timeout also changes
+          """)
+  void theAnswerListsSideEffectsAndRisks(String line, boolean risky, String told) throws Exception {
+    start("snapshot:\n  file: s3://b/e\n  interval: auto\netcd: {flags: {snapshot-count: 9}}\n");
+
+    String answer = run(line);
+
+    assertTrue(answer.contains(told), answer);
+    assertEquals(risky, answer.contains("More data is now at risk"), answer);
+  }
+
+  @Test
+  void anEditedFileIsRejectedUntilItsPortIsFree() throws Exception {
+    start(FORMER);
+
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Files.writeString(
+          file, FORMER + "zone: a\nlisten: {peer: '127.0.0.1:" + taken.getLocalPort() + "'}\n");
+      await().atMost(PATIENCE).until(() -> publisher.warnings().toString().contains("is in use"));
+      assertEquals("", property(CORE, "zone"));
+    }
+
+    await().atMost(PATIENCE).until(() -> "a".equals(property(CORE, "zone")));
   }
 
   @Test

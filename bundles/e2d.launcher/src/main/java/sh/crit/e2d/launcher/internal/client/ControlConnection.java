@@ -8,6 +8,10 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -81,9 +85,22 @@ final class ControlConnection implements AutoCloseable {
     }
   }
 
+  /** The socket of a very long data directory is in a temporary directory of the node's user. */
+  private Path socket() throws IOException {
+    Path own = files.controlSocket();
+    if (own.startsWith(files.home()) || Files.exists(own) || !Files.exists(files.home())) {
+      return own;
+    }
+    UserPrincipal user = Files.getOwner(files.home());
+    Path directory = own.getParent().resolveSibling("e2d-" + user.getName());
+    return Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(user)
+        ? directory.resolve(own.getFileName())
+        : own;
+  }
+
   private void connect() throws E2dException, IOException {
     try {
-      channel.connect(UnixDomainSocketAddress.of(files.controlSocket()));
+      channel.connect(UnixDomainSocketAddress.of(socket()));
     } catch (IOException e) {
       watch.end();
       channel.close();

@@ -33,6 +33,7 @@ public final class ShellClient {
   private final NodeFiles files;
   private final ClientTimeouts timeout;
   private final Call.Editor editor;
+  private final ShellKeyboard watched;
 
   /**
    * Does not connect yet.
@@ -40,7 +41,9 @@ public final class ShellClient {
    * @param files of the node to talk to
    * @param timeout how long the appliance may take to open the shell
    */
-  public ShellClient(NodeFiles files, ClientTimeouts timeout, Call.Editor editor) {
+  public ShellClient(
+      NodeFiles files, ClientTimeouts timeout, Call.Editor editor, ShellKeyboard watched) {
+    this.watched = watched;
     this.editor = editor;
     this.files = files;
     this.timeout = timeout;
@@ -115,11 +118,11 @@ public final class ShellClient {
     }
   }
 
-  private static void sendKeys(ControlConnection connection, InputStream keyboard) {
+  private void sendKeys(ControlConnection connection, InputStream keyboard) {
     byte[] keys = new byte[KEYS_AT_ONCE];
     try {
       for (int read = keyboard.read(keys); read >= 0; read = keyboard.read(keys)) {
-        connection.send(new Frame(Frame.INPUT, Arrays.copyOf(keys, read)));
+        connection.send(new Frame(Frame.INPUT, watched.filter(Arrays.copyOf(keys, read))));
       }
       // Closing the terminal ends the shell, like Ctrl-D.
       connection.send(new Frame(Frame.INPUT, new byte[] {4}));

@@ -41,14 +41,6 @@ public interface ConfigurationChecker {
     Optional<String> unresolvedName();
 
     /**
-     * Checks the configured files, and nothing else on this machine.
-     *
-     * @return warnings that do not prevent a start, including deprecated keys, one line each
-     * @throws E2dException one line for each unusable file
-     */
-    List<String> warnings() throws E2dException;
-
-    /**
      * Checks whether this machine can run the node: files, addresses, the etcd binary. Changes
      * nothing.
      *

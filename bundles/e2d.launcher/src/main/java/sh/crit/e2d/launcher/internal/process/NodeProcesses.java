@@ -2,6 +2,7 @@ package sh.crit.e2d.launcher.internal.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +17,14 @@ import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
  * Finds a node's processes without the node's files, which may have been deleted: etcd by its
- * arguments, the appliance by the lock file that it holds open. Only considers processes of this
- * user that see the same files as this one; finds none on a machine without /proc.
+ * arguments, the appliance by the lock file that it holds open. Only considers processes that see
+ * the same files as this one, and that belong to this user or, for root, to the service's user.
+ * Finds none on a machine without /proc.
  */
 public final class NodeProcesses {
   private static final Path LOCK = Path.of("e2d", "appliance.lock");
   private static final char SUSPENDED = 'T';
+  private static final String UID = "unix:uid";
 
   private NodeProcesses() {}
 
@@ -47,7 +50,32 @@ public final class NodeProcesses {
   private static Optional<ProcessHandle> recorded(Path record, Path open) throws IOException {
     return ProcessRecord.read(record)
         .flatMap(ProcessRecord::find)
-        .filter(process -> !ProcessInfo.of(process).holdsOnlyAnother(open));
+        .filter(process -> !ProcessInfo.of(process).holdsOnlyAnother(open))
+        .filter(process -> isOfAuthor(process, record));
+  }
+
+  /**
+   * Root believes a record only if each user who could have written it could also signal the
+   * process. The owners of its directories count too, because they can replace it with a link.
+   */
+  private static boolean isOfAuthor(ProcessHandle process, Path record) {
+    if (!SystemService.isRoot()) {
+      return true;
+    }
+    try {
+      Object user = Files.getAttribute(Path.of("/proc", Long.toString(process.pid())), UID);
+      for (Path path : List.of(record, record.getParent(), record.getParent().getParent())) {
+        if (!Stream.of(
+                Files.getAttribute(path, UID),
+                Files.getAttribute(path, UID, LinkOption.NOFOLLOW_LINKS))
+            .allMatch(author -> author.equals(0) || author.equals(user))) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** The appliances that hold the lock of a data directory, even if its file was deleted. */
@@ -140,13 +168,23 @@ public final class NodeProcesses {
     long self = ProcessHandle.current().pid();
     return ProcessHandle.allProcesses()
         .filter(handle -> handle.pid() != self)
-        .filter(handle -> matches(ProcessInfo.of(handle), wanted))
+        .filter(handle -> matches(handle, wanted))
         .filter(handle -> SharedFiles.same(handle, place).orElse(false))
         .toList();
   }
 
-  private static boolean matches(ProcessInfo process, Predicate<ProcessInfo> wanted) {
-    return wanted.test(process) && process.state() != 'Z' && process.isOfOurUser();
+  private static boolean matches(ProcessHandle handle, Predicate<ProcessInfo> wanted) {
+    ProcessInfo process = ProcessInfo.of(handle);
+    return wanted.test(process)
+        && process.state() != 'Z'
+        && (process.isOfOurUser() || isOfService(handle));
+  }
+
+  private static boolean isOfService(ProcessHandle handle) {
+    return SystemService.isRoot()
+        && SystemService.installed()
+            .filter(service -> handle.info().user().equals(Optional.of(service.user())))
+            .isPresent();
   }
 
   /** The path in the kernel's list of open files, also if the directory was deleted. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,12 +17,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.client.FakeControlSocket;
 import sh.crit.e2d.launcher.internal.process.FakeProcesses;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.launcher.internal.process.SystemService;
 
 class StopperTest {
   @TempDir Path directory;
@@ -67,6 +71,20 @@ class StopperTest {
     new ProcessRecord(record.pid(), "before the reboot", record.command()).write(files.etcdPid());
     assertEquals(OptionalLong.empty(), new Stopper(files).stop().etcd());
     assertTrue(stranger.isAlive());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "e2d", "e2d/etcd.pid"})
+  void rootSparesAProcessThatAnotherUserHasRecorded(String ofOtherUser) throws Exception {
+    assumeTrue(SystemService.isRoot(), "only root can give files away");
+    Process ofRoot = process(files.etcdPid(), "exec sleep 600");
+    Files.createSymbolicLink(files.appliancePid(), files.etcdPid());
+    Files.setAttribute(files.dataDir().resolve(ofOtherUser), "unix:uid", 65534);
+
+    new Stopper(files).detach();
+    new Stopper(files).stop();
+
+    assertTrue(ofRoot.isAlive());
   }
 
   /** A copied data directory has the records of its original, which may run on this machine. */

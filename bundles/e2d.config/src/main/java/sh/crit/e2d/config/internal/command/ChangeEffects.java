@@ -1,0 +1,105 @@
+package sh.crit.e2d.config.internal.command;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.PluginSettings;
+import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.model.SharedSettings;
+
+/**
+ * Compares the effective values before and after a command.
+ *
+ * @param before empty if the configuration was invalid
+ */
+record ChangeEffects(
+    Optional<Settings.State> before, Settings.State after, PluginSettings plugins) {
+  /** The new value of a key, and when it takes effect. */
+  ChangeReport.Result of(SettingChange change, boolean written) {
+    SettingTable.Row row = table(after).row(change);
+    ChangeReport.When when = ChangeReport.When.NOW;
+    if (!after.running()) {
+      when = ChangeReport.When.START;
+    } else if (row.waits()) {
+      when = ChangeReport.When.RESTART;
+    } else if (written
+        && change.key().effect() == Key.Effect.IN_TURN
+        && !after.inForce().configuration().isCompanion()) {
+      when = ChangeReport.When.IN_TURN;
+    }
+    String previous =
+        before
+            .map(state -> table(state).row(change))
+            .map(old -> old.value().equals(row.value()) ? old.atRestart() : old.value())
+            .orElse("");
+    return new ChangeReport.Result(
+        row.key(),
+        row.atRestart(),
+        previous,
+        when.name().toLowerCase(Locale.ROOT),
+        SharedSettings.isShared(change.key())
+            && after.atRestart().configuration().requiredClusterSize() > 1);
+  }
+
+  /** The keys and entries whose values have changed, although the command does not name them. */
+  List<ChangeReport.Result> besides(List<SettingChange> named) {
+    if (before.isEmpty()) {
+      return List.of();
+    }
+    return Keys.all().stream()
+        .flatMap(this::parts)
+        .filter(this::hasChanged)
+        .filter(part -> named.stream().noneMatch(change -> shows(change, part)))
+        .map(part -> of(part, true))
+        .toList();
+  }
+
+  /** The new value of a whole map does not show which entries it has lost. */
+  private boolean shows(SettingChange named, SettingChange part) {
+    return named.overlaps(part)
+        && (!named.entry().isEmpty()
+            || part.valueIn(after.atRestart().configuration()).isPresent());
+  }
+
+  /** The ways in which more data can be lost, now or after the next restart. */
+  List<String> risks() {
+    return before.stream()
+        .flatMap(
+            old ->
+                Stream.of(
+                    DataRisks.between(
+                        old.inForce().configuration(), after.inForce().configuration()),
+                    DataRisks.between(
+                        old.atRestart().configuration(), after.atRestart().configuration())))
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+  }
+
+  private Stream<SettingChange> parts(Key<?> key) {
+    Stream<String> entries =
+        key.shape().hasEntries()
+            ? Stream.of(before.orElseThrow(), after)
+                .flatMap(state -> table(state).entries(key).stream())
+            : Stream.of("");
+    return entries.distinct().map(entry -> new SettingChange(key, entry, Optional.empty()));
+  }
+
+  private boolean hasChanged(SettingChange part) {
+    return !values(before.orElseThrow(), part).equals(values(after, part));
+  }
+
+  private static List<Optional<String>> values(Settings.State state, SettingChange part) {
+    return Stream.of(state.inForce(), state.atRestart())
+        .map(loaded -> part.valueIn(loaded.configuration()).map(Setting::text))
+        .toList();
+  }
+
+  private SettingTable table(Settings.State state) {
+    return new SettingTable(state, plugins);
+  }
+}

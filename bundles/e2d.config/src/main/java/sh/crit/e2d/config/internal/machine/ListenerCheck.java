@@ -1,0 +1,89 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.values.EtcdFlags;
+import sh.crit.e2d.config.internal.values.HostAddresses;
+
+/** Checks all addresses of a node. A port that the node itself holds is not in use. */
+record ListenerCheck(
+    LoadResult.Loaded loaded,
+    Occasion occasion,
+    RecordedProcesses own,
+    HostAddresses hosts,
+    Problems problems) {
+  void check() {
+    Configuration configuration = loaded.configuration();
+    AddressCheck addresses = new AddressCheck(hosts, problems);
+    addresses.own(
+        configuration.host(),
+        loaded.isHostDetected()
+            ? new ValueOrigin("default", 0, Keys.HOST.fullName())
+            : loaded.origin(Keys.HOST));
+    // e2d cannot take a port from etcd, because etcd keeps running when e2d is updated.
+    Supplier<Stream<ProcessHandle>> appliance = own.appliance()::stream;
+    if (!configuration.isCompanion()) {
+      etcd(configuration);
+      free(Keys.LISTEN_GOSSIP, configuration.network().gossip(), appliance, true);
+    }
+    configuration
+        .get(Keys.LISTEN_WEB)
+        .configured()
+        .ifPresent(at -> web(Keys.LISTEN_WEB, at, appliance));
+    configuration.get(Keys.LISTEN_PAGE).ifPresent(at -> web(Keys.LISTEN_PAGE, at, appliance));
+    if (occasion instanceof Occasion.Validation || occasion.sets(Keys.INITIAL_PEERS)) {
+      addresses.peers(configuration.get(Keys.INITIAL_PEERS), loaded.origin(Keys.INITIAL_PEERS));
+    }
+  }
+
+  private void etcd(Configuration configuration) {
+    boolean starts = occasion instanceof Occasion.Start;
+    if (starts && own.etcd().isPresent()) {
+      // The start adopts this etcd with the ports that it has.
+      return;
+    }
+    Supplier<Stream<ProcessHandle>> holders = own::all;
+    free(Keys.LISTEN_CLIENT, configuration.network().client(), holders, true);
+    free(Keys.LISTEN_PEER, configuration.network().peer(), holders, true);
+    // A node falls back to the last flags that worked.
+    boolean required = occasion instanceof Occasion.Validation || occasion.sets(Keys.ETCD_FLAGS);
+    for (String flag : EtcdFlags.LISTENING) {
+      EtcdFlags.listeners(configuration.get(Keys.ETCD_FLAGS), flag)
+          .forEach(at -> free(Keys.ETCD_FLAGS, at, holders, required));
+    }
+  }
+
+  /** A node also serves without its metrics and its status page. */
+  private void web(Key<?> key, HostPort at, Supplier<Stream<ProcessHandle>> holders) {
+    free(key, new Listener(at.host(), at, false), holders, occasion.sets(key));
+  }
+
+  private void free(
+      Key<?> key, Listener listener, Supplier<Stream<ProcessHandle>> holders, boolean required) {
+    if (isKeptByRunningNode(key)) {
+      return;
+    }
+    Problems optional = new Problems(loaded.version());
+    new AddressCheck(hosts, required ? problems : optional)
+        .free(listener, loaded.origin(key), holders);
+    optional.errors().forEach(each -> problems.warn(each.origin(), each.message()));
+  }
+
+  /** Such a port is not probed, because the node may be about to reopen it. */
+  private boolean isKeptByRunningNode(Key<?> key) {
+    boolean unchanged =
+        occasion
+            .before()
+            .filter(old -> old.get(key).equals(loaded.configuration().get(key)))
+            .isPresent();
+    return own.appliance().isPresent() && unchanged && !occasion.sets(key);
+  }
+}

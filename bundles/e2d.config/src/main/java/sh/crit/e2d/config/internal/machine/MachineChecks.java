@@ -1,0 +1,135 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.values.HostAddresses;
+
+/** The list of all checks of a configuration against this machine. */
+public record MachineChecks(
+    LoadResult.Loaded loaded,
+    Occasion occasion,
+    EtcdBinaryCheck binaries,
+    HostAddresses hosts,
+    Problems problems) {
+
+  /**
+   * Runs all checks.
+   *
+   * @param current the files that the node has now, which differ from the configured ones after a
+   *     change of {@code dataDir}
+   */
+  public void run(NodeFiles current) {
+    NodeFiles files = new NodeFiles(loaded.configuration().dataDir());
+    ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
+    DataDirCheck directory = new DataDirCheck(problems);
+    directory.check(files.dataDir(), origin);
+    // An unusable directory has no process records, and its free space does not matter.
+    boolean usable = problems.errors().isEmpty();
+    RecordedProcesses there =
+        usable ? RecordedProcesses.in(files, origin, problems) : RecordedProcesses.NONE;
+    RecordedProcesses own =
+        current.equals(files) ? there : RecordedProcesses.in(current, origin, new Problems());
+    if (there.appliance().isPresent() && (starts() || !there.appliance().equals(own.appliance()))) {
+      // Other problems, such as ports in use, would only follow from this one.
+      problems.error(
+          ErrorCode.PRECONDITION_FAILED,
+          origin,
+          "%s is used by an appliance that is already running, pid %s; stop that one first, or write another directory"
+              .formatted(files.dataDir(), there.appliance().get().pid()));
+      return;
+    }
+    boolean adoptsEtcd = starts() && own.etcd().isPresent();
+    etcd();
+    quota();
+    new CompanionCheck(loaded, Instant.now(), starts(), problems).check();
+    if (usable) {
+      directory.checkRoom(files.dataDir(), origin, adoptsEtcd);
+      new NodeFilesCheck(loaded, occasion, problems).check(files);
+    }
+    new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();
+    backupFolder();
+    // A start adopts an etcd that was left running in the configured directory.
+    RecordedProcesses holders = own.equals(RecordedProcesses.NONE) ? there : own;
+    new ListenerCheck(loaded, occasion, holders, hosts, problems).check();
+  }
+
+  private boolean starts() {
+    return occasion instanceof Occasion.Start;
+  }
+
+  private void etcd() {
+    Optional<Path> binary = loaded.configuration().get(Keys.ETCD_BINARY);
+    Optional<Path> untrusted = starts() ? Optional.empty() : chosenByOthers();
+    if (untrusted.isPresent()) {
+      binary.ifPresent(
+          file -> EtcdBinaryCheck.checkFile(file, loaded.origin(Keys.ETCD_BINARY), problems));
+      problems.warn(
+          loaded.origin(binary.isPresent() ? Keys.ETCD_BINARY : Keys.ETCD_FLAGS),
+          "is not checked, because root would run etcd, and another user can change "
+              + untrusted.get()
+              + "; give that to root, or run this command as the user that e2d runs as");
+      return;
+    }
+    binaries.check(binary, loaded.origin(Keys.ETCD_BINARY), problems);
+    FlagCheck flags = new FlagCheck(loaded, binaries, problems);
+    boolean affectsFlags =
+        Keys.all().stream()
+            .filter(occasion::sets)
+            .anyMatch(key -> key.fullName().matches("tls\\..*|etcd\\.(binary|flags)"));
+    if (affectsFlags || occasion instanceof Occasion.Validation) {
+      flags.validate();
+    } else {
+      flags.beforeStart();
+    }
+  }
+
+  /**
+   * The path through which another user decides what root would run to check a configuration. Flags
+   * count too, because etcd writes to the files that they name.
+   */
+  private Optional<Path> chosenByOthers() {
+    Configuration configuration = loaded.configuration();
+    if (configuration.get(Keys.ETCD_BINARY).isEmpty()
+        && configuration.get(Keys.ETCD_FLAGS).isEmpty()) {
+      return Optional.empty();
+    }
+    return OtherWriters.of(Path.of(loaded.label()))
+        .or(() -> configuration.get(Keys.ETCD_BINARY).flatMap(OtherWriters::of));
+  }
+
+  /**
+   * Only lowering the quota is refused. A database that is already full must not block other keys.
+   */
+  private void quota() {
+    Configuration now = loaded.configuration();
+    boolean lowered =
+        occasion.before().filter(old -> now.quotaBytes() < old.quotaBytes()).isPresent();
+    DatabaseQuota.problem(now)
+        .ifPresent(problem -> problems.add(lowered, loaded.origin(Keys.ETCD_FLAGS), problem));
+  }
+
+  /** A change of other keys does not touch the folder, because its file server may hang. */
+  private void backupFolder() {
+    boolean set = occasion.sets(Keys.SNAPSHOT_FILE);
+    boolean unchanged =
+        occasion
+            .before()
+            .filter(
+                old ->
+                    old.get(Keys.SNAPSHOT_FILE)
+                        .equals(loaded.configuration().get(Keys.SNAPSHOT_FILE)))
+            .isPresent();
+    if ((set && !unchanged) || !(occasion instanceof Occasion.Change)) {
+      new BackupFolderCheck(problems)
+          .check(loaded.configuration(), loaded.origin(Keys.SNAPSHOT_FILE), set);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.Problems;
+
+/** Checks that the files of a node fit its user and its configuration. */
+public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Problems problems) {
+  private static final String SERVICE_USER = "e2d";
+
+  void check(NodeFiles files) {
+    ValueOrigin origin = loaded.origin(Keys.DATA_DIR);
+    socket(files).ifPresent(why -> problems.error(ErrorCode.STORAGE_UNUSABLE, origin, why));
+    owner(files).ifPresent(why -> problems.add(!isValidatedForOwner(files), origin, why));
+    // e2d starts with the following problems, and its status reports that etcd does not.
+    boolean refused = !(occasion instanceof Occasion.Start);
+    Stream.of(files.home(), files.applianceLock(), files.member(), files.database())
+        .filter(file -> Files.exists(file) && !Files.isWritable(file))
+        .findFirst()
+        .ifPresent(
+            file ->
+                problems.add(
+                    refused,
+                    origin,
+                    "%s is not writable for this user; run chown -R %s %s"
+                        .formatted(file, System.getProperty("user.name"), files.dataDir())));
+    for (Key<Optional<Path>> key :
+        List.of(Keys.SERVER_CERT, Keys.SERVER_KEY, Keys.PEER_CERT, Keys.PEER_KEY)) {
+      loaded
+          .configuration()
+          .get(key)
+          .filter(NodeFilesCheck::cannotBeCreated)
+          .ifPresent(
+              file ->
+                  problems.add(
+                      refused,
+                      loaded.origin(key),
+                      file
+                          + " does not exist, and this user cannot create it; write a path in a writable directory"));
+    }
+    if (loaded.configuration().get(Keys.PEER_CERT).isEmpty() && usedPeerTls(files)) {
+      problems.add(
+          refused,
+          loaded.origin(Keys.PEER_CERT),
+          "is missing, but this member uses TLS for its peers and cannot start without it; keep the TLS settings");
+    }
+  }
+
+  /** Root may validate the configuration of a node that another user runs. */
+  private boolean isValidatedForOwner(NodeFiles files) {
+    return occasion instanceof Occasion.Validation
+        && (Files.exists(files.home()) || ownerName(files.dataDir()).equals(SERVICE_USER));
+  }
+
+  private static boolean cannotBeCreated(Path file) {
+    Path directory = file.getParent();
+    return Files.notExists(file)
+        && Files.isDirectory(directory)
+        && (!Files.isWritable(directory) || DataDirCheck.holdsNoFiles(directory));
+  }
+
+  private static boolean usedPeerTls(NodeFiles files) {
+    try {
+      String flags = Files.readString(files.etcdLaunch());
+      return Files.exists(files.member())
+          && flags.contains("--peer-cert-file=")
+          && !flags.contains("--listen-peer-urls=http:");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Why the control socket cannot be created. No command works without it. */
+  public static Optional<String> socket(NodeFiles files) {
+    Path socket = files.controlSocket();
+    if (Files.isDirectory(socket) || Files.isRegularFile(socket) || Files.isSymbolicLink(socket)) {
+      String what = Files.isDirectory(socket) ? "a directory" : "a file or link";
+      return Optional.of(what + " is in the place of the control socket; remove " + socket);
+    }
+    Path directory = socket.getParent();
+    return Files.exists(directory, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(directory)
+        ? Optional.of(
+            directory + " is not a directory, but the control socket needs one there; remove it")
+        : Optional.empty();
+  }
+
+  /**
+   * Root must not start a node in another user's data directory, because it would create files that
+   * this user cannot read. The file system stops other users.
+   */
+  public static Optional<String> owner(NodeFiles files) {
+    if (!isOwnedByRoot(Path.of("/proc/self")).orElse(false)
+        || isOwnedByRoot(files.dataDir()).orElse(true)) {
+      return Optional.empty();
+    }
+    String name = ownerName(files.dataDir());
+    return Optional.of(
+        ("%s belongs to the user %s, who could not read the files that root creates;"
+                + " start the service (systemctl start e2d), start the node as that user (runuser -u"
+                + " %s -- e2d start), or change the owner of the directory and its content to root")
+            .formatted(files.dataDir(), name, name));
+  }
+
+  /** Empty if the path is missing, or if its file system has no users. */
+  private static Optional<Boolean> isOwnedByRoot(Path path) {
+    try {
+      return Optional.of(Files.getAttribute(path, "unix:uid").equals(0));
+    } catch (IOException | UnsupportedOperationException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String ownerName(Path path) {
+    try {
+      return Files.getOwner(path).getName();
+    } catch (IOException e) {
+      return "with another ID";
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+
+/** Why a configuration is checked. No occasion accepts a value that a start refuses. */
+public sealed interface Occasion {
+  /**
+   * Whether a command sets or removes this key. Its value must then work, even if a node could
+   * start without it.
+   */
+  default boolean sets(Key<?> key) {
+    return false;
+  }
+
+  /** The configuration that is being replaced, if it is known. */
+  default Optional<Configuration> before() {
+    return Optional.empty();
+  }
+
+  /**
+   * The node starts now. It tolerates some problems, so that an etcd that is serving stays managed.
+   */
+  record Start() implements Occasion {}
+
+  /** An operator asks whether the next start would succeed. */
+  record Validation() implements Occasion {}
+
+  /**
+   * The configuration changes.
+   *
+   * @param keys the keys that a command sets or removes; empty for an edited file
+   */
+  record Change(Optional<Configuration> before, List<Key<?>> keys) implements Occasion {
+    @Override
+    public boolean sets(Key<?> key) {
+      return keys.contains(key);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.Problems;
+
+/** The running processes that the pid files of a data directory name. */
+record RecordedProcesses(Optional<ProcessHandle> appliance, Optional<ProcessHandle> etcd) {
+  static final RecordedProcesses NONE = new RecordedProcesses(Optional.empty(), Optional.empty());
+
+  static RecordedProcesses in(NodeFiles files, ValueOrigin dataDir, Problems problems) {
+    return new RecordedProcesses(
+        alive(files.appliancePid(), files.applianceLock(), dataDir, problems),
+        alive(files.etcdPid(), files.database(), dataDir, problems));
+  }
+
+  /**
+   * Includes their present children: an etcd that was just restarted, or one behind a wrapper
+   * script.
+   */
+  Stream<ProcessHandle> all() {
+    return Stream.concat(appliance.stream(), etcd.stream())
+        .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()));
+  }
+
+  /**
+   * The recorded process. A copy of a data directory has the records of its original.
+   *
+   * @param open a file that the process has open
+   */
+  private static Optional<ProcessHandle> alive(
+      Path record, Path open, ValueOrigin dataDir, Problems problems) {
+    try {
+      return ProcessRecord.read(record)
+          .flatMap(found -> found.find().or(() -> holding(found.pid(), open)))
+          .filter(process -> !ProcessInfo.of(process).holdsOnlyAnother(open));
+    } catch (IOException e) {
+      problems.error(
+          ErrorCode.STORAGE_UNUSABLE,
+          dataDir,
+          record
+              + " cannot be read, so a running process would not be detected; give this user read permission");
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * In a container, a sandboxed service sees another boot ID than commands do, so its record does
+   * not match. The open file identifies the process then.
+   */
+  private static Optional<ProcessHandle> holding(long pid, Path open) {
+    try {
+      Path real = open.toRealPath();
+      return ProcessHandle.of(pid)
+          .filter(process -> ProcessInfo.of(process).openFiles().contains(real));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

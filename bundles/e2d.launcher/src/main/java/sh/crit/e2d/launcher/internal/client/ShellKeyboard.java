@@ -1,0 +1,69 @@
+package sh.crit.e2d.launcher.internal.client;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Watches the keys on their way to the node's shell, and lets this process ask the user a question.
+ */
+public final class ShellKeyboard {
+  /** Shorter than the time for which the node waits for an edit. */
+  private static final long ANSWER_SECONDS = 25;
+
+  private static final int CTRL_C = 3;
+
+  private final Consumer<String> lines;
+  private final PrintStream screen;
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private volatile CompletableFuture<Byte> answer = CompletableFuture.completedFuture((byte) 0);
+
+  /**
+   * @param lines gets each line that was typed or pasted without editing keys, whose effect only
+   *     the node knows
+   */
+  public ShellKeyboard(Consumer<String> lines, PrintStream screen) {
+    this.lines = lines;
+    this.screen = screen;
+  }
+
+  /** Returns the keys that go to the node. One thread. */
+  byte[] filter(byte[] keys) {
+    if (keys.length > 0 && answer.complete(keys[0])) {
+      return new byte[0];
+    }
+    for (byte key : keys) {
+      if (key == '\r' || key == '\n') {
+        // Terminals put these marks around pasted text.
+        String text = line.toString(StandardCharsets.UTF_8).replaceAll("\\e\\[20[01]~", "");
+        if (text.chars().noneMatch(Character::isISOControl)) {
+          lines.accept(text);
+        }
+        line.reset();
+      } else if (key == CTRL_C) {
+        line.reset();
+      } else {
+        line.write(key);
+      }
+    }
+    return keys;
+  }
+
+  /** Asks a question, which the next key answers. */
+  public boolean confirm(String question) {
+    answer =
+        new CompletableFuture<Byte>()
+            .completeOnTimeout((byte) 'n', ANSWER_SECONDS, TimeUnit.SECONDS);
+    // Resets the colours, with which the node could hide the question.
+    screen.print("\033[0m\r\n" + question + " [y/N] ");
+    screen.flush();
+    byte key = answer.join();
+    boolean yes = key == 'y' || key == 'Y';
+    screen.print(yes ? "yes\r\n" : "no\r\n");
+    screen.flush();
+    return yes;
+  }
+}
