@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
@@ -125,6 +126,9 @@ public final class NodeRun {
     try {
       host.start(assembly);
       host.register(WarningSource.class, LaunchLogging::warnings);
+      host.register(WarningSource.class, () -> JavaInstallation.warning().stream().toList());
+      host.register(WarningSource.class, DataDisks::warnings);
+      DataDisks.warnings().forEach(LOG::warn);
       host.register(RecentLog.class, LaunchLogging.recent());
       host.register(NodeLog.class, LaunchLogging.control());
       etcd.await(stop::ending);

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
@@ -43,6 +45,12 @@ public record CommandRunner(CommandSource source) {
       return source
           .<CommandResult<?>>with(command, component -> component.run(whole))
           .orElseThrow(() -> call.refused(whyMissing(command)));
+    } catch (E2dException | RuntimeException | Error e) {
+      Optional<String> cause = JavaInstallation.explain(e);
+      if (cause.isPresent()) {
+        throw new E2dException(ErrorCode.FAILED, "command", call.name(), cause.get(), e);
+      }
+      throw e;
     }
   }
 

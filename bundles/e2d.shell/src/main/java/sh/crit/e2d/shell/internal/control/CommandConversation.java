@@ -12,6 +12,7 @@ import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
@@ -48,7 +49,9 @@ public final class CommandConversation implements Conversation {
       // Logs no arguments, because a password may have been typed by mistake.
       List<String> words = request.words();
       LOG.warn("Command {} failed", words.isEmpty() ? "" : words.get(0), e);
-      write(Frame.ERROR, "e2d: the command failed: " + e + "; see the log");
+      write(
+          Frame.ERROR,
+          "e2d: the command failed: " + JavaInstallation.describe(e) + "; see the log");
       return 1;
     }
   }

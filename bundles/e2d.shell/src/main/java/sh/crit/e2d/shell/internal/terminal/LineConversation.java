@@ -16,6 +16,7 @@ import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -123,7 +124,7 @@ public final class LineConversation implements Conversation {
       err.println("e2d: " + TextLayout.clean(FileErrors.fileAndReason(e)));
       return 1;
     } catch (Exception e) {
-      err.println("e2d: " + TextLayout.clean(e.toString()));
+      err.println("e2d: " + TextLayout.clean(JavaInstallation.describe(e)));
       return 1;
     }
   }
