@@ -84,6 +84,15 @@ public record Observation(
     }
 
     /**
+     * Whether this node's requests reach the running etcd, which answers them or stays silent. If
+     * they fail at the network, at TLS or at etcd's limit of open files, it may well serve others.
+     */
+    public boolean isReached() {
+      return vitals.progress().pid() == process.pid()
+          && vitals.progress().silentMillis() != Vitals.UNKNOWN;
+    }
+
+    /**
      * The exit of etcd, if it refused the current data. That counts more than what this node sees
      * in the data, because etcd reads more of it.
      */

@@ -232,8 +232,12 @@ public sealed interface Step {
     }
   }
 
-  /** Stop an etcd that has no quorum and cannot get one, so that all of its log can be read. */
-  record Halt() implements Step {
+  /**
+   * Stop an etcd that has no quorum and cannot get one, so that all of its log can be read.
+   *
+   * @param clientUrl this node's own, where a read with a quorum cancels the step
+   */
+  record Halt(String clientUrl) implements Step {
     @Override
     public String describe() {
       return "stop etcd, which has no quorum";

@@ -3,8 +3,6 @@ package sh.crit.e2d.brain.internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
@@ -26,29 +24,19 @@ import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
 import sh.crit.e2d.brain.internal.healing.Healing;
 import sh.crit.e2d.brain.internal.recovery.AbandonedCopies;
 import sh.crit.e2d.brain.internal.recovery.AddressChange;
-import sh.crit.e2d.brain.internal.recovery.DataMembers;
 import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
-import sh.crit.e2d.brain.internal.recovery.Recovery;
-import sh.crit.e2d.brain.internal.recovery.VotersGone;
-import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.WaitingState;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
 final class EtcdRunningRules {
-  /** An etcd that was started this recently is still starting, not failing. */
-  private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-  private static final Pattern LATE =
-      Pattern.compile("no answer in time|timed out|deadline exceeded|is outdated|not checked yet");
-
   private EtcdRunningRules() {}
 
   static Decision decide(RuleContext context) {
     return context
         .cluster()
         .map(cluster -> withQuorum(context, cluster))
-        .orElseGet(() -> withoutQuorum(context));
+        .orElseGet(() -> NoQuorumRules.decide(context));
   }
 
   private static Decision withQuorum(RuleContext context, ClusterReading cluster) {
@@ -83,7 +71,10 @@ final class EtcdRunningRules {
             || runs > context.spec().healthTimeout().toNanos();
     return unaware && context.data().isIntact() && context.readingIsAfterLastStep()
         ? new DecisionBuilder(context, Situation.REMOVED)
-            .step(NodeStatus.DEGRADED, reason + ", and etcd does not detect that", new Step.Halt())
+            .step(
+                NodeStatus.DEGRADED,
+                reason + ", and etcd does not detect that",
+                new Step.Halt(context.self().clientUrl()))
         : new DecisionBuilder(context, Situation.REMOVED)
             .wait(
                 NodeStatus.DEGRADED,
@@ -155,10 +146,7 @@ final class EtcdRunningRules {
     if (progress.reachedFileLimit() > 0) {
       return Optional.of("is at its limit of open files");
     }
-    // One that waits for its peers at its start does no work meanwhile.
-    if (!progress.served()
-        && progress.silentMillis() > 2 * progress.idleMillis()
-        && progress.idleMillis() >= 0) {
+    if (self.isLoading()) {
       return Optional.of("is still loading its data");
     }
     return Optional.of("does not serve").filter(any -> self.onlyVotes());
@@ -231,73 +219,5 @@ final class EtcdRunningRules {
     }
     return builder.step(
         NodeStatus.LEARNER, "learner, catching up", new Step.Promote(cluster, me.id()));
-  }
-
-  private static Decision withoutQuorum(RuleContext context) {
-    if (context.lockout().isPresent()) {
-      return new DecisionBuilder(context, Situation.NO_QUORUM)
-          .wait(
-              NodeStatus.DEGRADED,
-              context.seen().isPasswordRefusedHere()
-                  ? NodeStatus.PASSWORD_REFUSED
-                  : "etcd does not let this node see the cluster, so it changes nothing",
-              List.of(WaitingState.LOCKED_OUT.of(context.lockout().get())));
-    }
-    return Recovery.decide(context)
-        .or(() -> AddressChange.inspectData(context))
-        .orElseGet(() -> awaitQuorum(context));
-  }
-
-  private static Decision awaitQuorum(RuleContext context) {
-    long runs = context.nowNanos() - context.etcd().process().sinceNanos();
-    boolean young = runs < STARTING_NANOS;
-    if (!young && isUnanswered(context)) {
-      return new DecisionBuilder(context, Situation.NO_QUORUM)
-          .wait(
-              NodeStatus.DEGRADED,
-              "etcd runs, but has not answered in time; this node changes nothing",
-              List.of(WaitingState.UNANSWERED.of(context.clusterFact().problem())));
-    }
-    List<String> missing = DataMembers.of(context).missing();
-    Awaited waitingFor =
-        young && missing.isEmpty() && context.size() == 1
-            ? WaitingState.MOMENT.of("etcd to answer")
-            : WaitingState.QUORUM.of(
-                missing.isEmpty()
-                    ? "a quorum: " + context.clusterFact().problem()
-                    : "members not present: " + String.join(", ", missing));
-    Decision waiting =
-        new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
-            .wait(
-                young ? NodeStatus.STARTING : NodeStatus.DEGRADED,
-                young
-                    ? "etcd is starting"
-                    : "etcd runs, but sees no quorum; this node changes nothing",
-                !young
-                        && (!missing.isEmpty() || isLearner(context))
-                        && context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()
-                    ? List.of(waitingFor, remedy(context))
-                    : List.of(waitingFor));
-    return DecisionBuilder.alsoWaiting(
-        waiting, young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
-  }
-
-  /** While a majority is present, a late answer is no evidence that the quorum is lost. */
-  private static boolean isUnanswered(RuleContext context) {
-    return LATE.matcher(context.clusterFact().problem()).find()
-        && DataMembers.of(context).majorityHere()
-        && !isLearner(context);
-  }
-
-  /** What the operator can do about members that stay away. */
-  static Awaited remedy(RuleContext context) {
-    return isLearner(context)
-        ? WaitingState.RECOVERY_BY_VOTER.of()
-        : WaitingState.RECOVERY.of("or, if the missing members are lost for good");
-  }
-
-  /** An etcd that has never seen a quorum does not tell about its data. */
-  private static boolean isLearner(RuleContext context) {
-    return VotersGone.isOfLearner(context.data()) || context.memory().joining().isPresent();
   }
 }

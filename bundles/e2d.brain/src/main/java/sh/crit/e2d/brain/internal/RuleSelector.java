@@ -25,7 +25,8 @@ public final class RuleSelector {
 
   /** Updates the memory and decides. */
   public static Decision decide(RuleContext context) {
-    return Healing.keepQuorum(context, select(context.with(update(context))));
+    Decision decision = select(context.with(update(context)));
+    return StopGuard.check(context, Healing.keepQuorum(context, decision));
   }
 
   /**

@@ -236,7 +236,7 @@ final class StoppedMemberRules {
             ? WaitingState.QUORUM.of("the other members of the cluster")
             : WaitingState.QUORUM
                 .of("members not present with data: " + String.join(", ", dataMembers.missing()))
-                .or(overdue ? "; " + EtcdRunningRules.remedy(context) : "");
+                .or(overdue ? "; " + NoQuorumRules.remedy(context) : "");
     return DecisionBuilder.alsoWaiting(
         new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
             .wait("only " + presence(context, dataMembers), members),

@@ -25,6 +25,7 @@ import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
@@ -63,6 +64,7 @@ final class Facts {
   private EtcdProcessState process =
       new EtcdProcessState(false, 0, false, before(Duration.ofMinutes(1)), Optional.empty());
   private final List<Ballot> votes = new ArrayList<>();
+  private Vitals.Progress progress = Vitals.Progress.NONE;
   private boolean committed;
   private Stance stance = Stance.ACTIVE;
   private boolean heldData;
@@ -117,7 +119,7 @@ final class Facts {
     Observation seen =
         new Observation(
             self,
-            new Observation.LocalEtcd(process, data),
+            new Observation.LocalEtcd(process, data, vitals(), 0),
             new NodeState(
                 name,
                 stance,
@@ -141,6 +143,19 @@ final class Facts {
             lastStep,
             Terms.WALL);
     return Brain.decide(spec(), seen, memory, NOW);
+  }
+
+  private Vitals vitals() {
+    Vitals none = Vitals.NONE;
+    return new Vitals(
+        none.timers(),
+        none.disk(),
+        none.processor(),
+        none.ram(),
+        progress,
+        none.crashes(),
+        none.links(),
+        none.comparison());
   }
 
   void add(Words words) {
@@ -208,6 +223,11 @@ final class Facts {
         Duration since = words.accept("for") ? Terms.duration(words) : Duration.ofMinutes(1);
         process = new EtcdProcessState(true, 4711, false, before(since), Optional.empty());
       }
+      case "awaits-peers" ->
+          progress = new Vitals.Progress(4711, 60_000, 60_000, false, true, -1, -1);
+      case "loads" -> progress = new Vitals.Progress(4711, 60_000, 0, false, false, -1, -1);
+      case "hangs" -> progress = new Vitals.Progress(4711, 60_000, 60_000, true, true, -1, -1);
+      case "answers" -> progress = new Vitals.Progress(4711, 0, 0, true, true, 0, 0);
       case "ended" -> {
         EtcdExit.Reason reason = words.oneOf(EtcdExit.Reason.class);
         String detail = words.accept("saying") ? words.take("what it said") : "";
@@ -251,8 +271,12 @@ final class Facts {
   }
 
   private void cluster(Words words) {
+    if (words.accept("not-checked")) {
+      cluster = new Fact.Unknown<>("not checked yet", "scenario", NOW, true);
+      return;
+    }
     if (words.accept("unknown")) {
-      cluster = unknown(words.take("why"), Duration.ZERO);
+      cluster = unknown(words.take("why"), words.more() ? Terms.ago(words) : Duration.ZERO);
       return;
     }
     long id = Terms.cluster(words);

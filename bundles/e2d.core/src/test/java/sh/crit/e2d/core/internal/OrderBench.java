@@ -324,7 +324,7 @@ public final class OrderBench {
 
     @Override
     public String version() {
-      return program.version;
+      return launches.isEmpty() ? etcds.version : program.version;
     }
 
     @Override

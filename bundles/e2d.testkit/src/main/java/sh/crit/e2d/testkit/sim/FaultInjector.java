@@ -48,6 +48,7 @@ final class FaultInjector {
     switch (planned.fault()) {
       case RESPITE -> {}
       case APPLIANCE_CRASH -> machines.crash(machine, random);
+      case BUNDLE_SWAP -> machine.restartEngine();
       case ETCD_KILL -> machine.killEtcd();
       case POWER_OFF -> machines.powerOff(machine, random);
       case LONG_OUTAGE -> machines.outage(machine, random);

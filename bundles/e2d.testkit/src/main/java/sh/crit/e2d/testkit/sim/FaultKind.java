@@ -65,7 +65,10 @@ public enum FaultKind {
   /**
    * While the members are off, their cluster is restored on the spares. It has a plan of its own.
    */
-  RESTORED_ELSEWHERE(1);
+  RESTORED_ELSEWHERE(1),
+
+  /** A bundle swap replaces the engine. The supervisor stays, and knows how old its etcd is. */
+  BUNDLE_SWAP(16);
 
   /** The kinds that concern members which are alive but sick. */
   public static final Set<FaultKind> SICK =

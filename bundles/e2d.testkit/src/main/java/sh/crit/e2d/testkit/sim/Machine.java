@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
+import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.Order;
@@ -65,6 +66,7 @@ final class Machine {
     private EngineParts parts;
     private OrderService orders;
     private SimGossip gossip;
+    private SimProcess process;
   }
 
   Machine(Simulation sim, EtcdHost host, String name) {
@@ -171,6 +173,20 @@ final class Machine {
       return;
     }
     new SimEtcdFirst(sim, host, diskContent.owner()).start(diskContent.permit());
+    startEngine(Optional.empty());
+  }
+
+  /** Replaces the engine as a bundle swap does. The new one knows only the age of etcd. */
+  void restartEngine() {
+    if (isAwake() && diskContent.isMounted()) {
+      EtcdProcessState etcd = appliance.parts.process().state();
+      crashAppliance();
+      startEngine(
+          Optional.of(etcd).filter(EtcdProcessState::running).map(EtcdProcessState::sinceNanos));
+    }
+  }
+
+  private void startEngine(Optional<Long> etcdSince) {
     World world = sim.world();
     world.note("n%d appliance starts", node() + 1);
     Appliance life = new Appliance();
@@ -191,6 +207,8 @@ final class Machine {
       life.gossip.translate(EarlierRelease::withoutMachine);
     }
     SimDisk disk = new SimDisk(diskContent, host, sim.invariants(), scheduler);
+    life.process =
+        new SimProcess(sim, host, diskContent, scheduler, etcdSince.orElse(scheduler.nanos()));
     EngineParts parts = parts(life, disk);
     instance = HexId.format(world.between(1L << 60, 1L << 62));
     life.engine = new Engine(config(), parts, sim.decisionMakerFor(node()));
@@ -223,7 +241,7 @@ final class Machine {
   private EngineParts parts(Appliance life, SimDisk disk) {
     SimScheduler scheduler = life.scheduler;
     EtcdCluster client = client(scheduler);
-    SimProcess process = new SimProcess(sim, host, diskContent, scheduler);
+    SimProcess process = life.process;
     SimVitals vitals = new SimVitals(sim, this, process, scheduler);
     if (sim.schedule().hasSickness()) {
       vitals.start();

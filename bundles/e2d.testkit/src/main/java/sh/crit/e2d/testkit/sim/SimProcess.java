@@ -29,14 +29,18 @@ final class SimProcess implements EtcdProcess {
   private long runs;
 
   SimProcess(
-      Simulation sim, EtcdHost host, SimDisk.DiskContent diskContent, SimScheduler scheduler) {
+      Simulation sim,
+      EtcdHost host,
+      SimDisk.DiskContent diskContent,
+      SimScheduler scheduler,
+      long sinceNanos) {
     this.sim = sim;
     this.diskContent = diskContent;
     this.host = host;
     this.scheduler = scheduler;
     boolean running = host.server().isPresent();
     this.runs = running ? 1 : 0;
-    this.state = new EtcdProcessState(running, runs, running, scheduler.nanos(), Optional.empty());
+    this.state = new EtcdProcessState(running, runs, running, sinceNanos, Optional.empty());
     host.onExit(this::exited);
   }
 
@@ -104,6 +108,7 @@ final class SimProcess implements EtcdProcess {
   public void stop(Duration timeout) {
     scheduler.block();
     requireNoPermit();
+    sim.halts().stopping(host);
     host.kill(EtcdExit.Reason.STOPPED);
   }
 

@@ -30,6 +30,7 @@ final class SimVitals implements VitalsSource {
   private static final int FAILURES = 3;
   private static final int SAMPLES_PER_COMPARISON = 20;
   private static final long RUNS_WELL = 60_000_000_000L;
+  private static final long LONG_START = 25_000_000_000L;
 
   private final Simulation sim;
   private final Machine machine;
@@ -68,7 +69,27 @@ final class SimVitals implements VitalsSource {
 
   @Override
   public Vitals vitals() {
+    if (!sim.schedule().hasSickness()) {
+      return unsampled();
+    }
     return machine.measures() ? latest : Vitals.NONE;
+  }
+
+  /** Schedules without sick members take no samples, and only tell of a start that never ends. */
+  private Vitals unsampled() {
+    Vitals none = Vitals.NONE;
+    if (host.server().filter(etcd -> !etcd.serves() && etcd.age() > LONG_START).isEmpty()) {
+      return none;
+    }
+    return new Vitals(
+        none.timers(),
+        none.disk(),
+        none.processor(),
+        none.ram(),
+        progress(),
+        none.crashes(),
+        none.links(),
+        none.comparison());
   }
 
   private void sample() {

@@ -32,6 +32,7 @@ public final class Simulation {
   private final SimStore store;
   private final SimLock.Table locks = new SimLock.Table();
   private final HealingGuard healing = new HealingGuard(this);
+  private final HaltGuard halts = new HaltGuard(this);
   private final List<Machine> current = new ArrayList<>();
   private final Optional<MachineGroup> group;
   private long writes;
@@ -196,6 +197,7 @@ public final class Simulation {
         world.note("n%d thinks: %s %s", node + 1, mind, d.waitingFor());
       }
       last[0] = d;
+      halts.decided(allMachines.get(node).host(), d);
       d.step().ifPresent(s -> healing.decided(allMachines.get(node), spec, seen, d.situation(), s));
       return d;
     };
@@ -275,6 +277,10 @@ public final class Simulation {
 
   Invariants invariants() {
     return invariants;
+  }
+
+  HaltGuard halts() {
+    return halts;
   }
 
   HealingGuard healing() {

@@ -78,6 +78,14 @@ public record MeasuredNode(
     return running && vitals.progress().silentMillis() <= vitals.timers().electionMillis();
   }
 
+  /** Whether its etcd is busy with its start. One that waits for its peers does no work. */
+  public boolean isLoading() {
+    Vitals.Progress progress = vitals.progress();
+    return !progress.served()
+        && progress.idleMillis() >= 0
+        && progress.silentMillis() > 2 * progress.idleMillis();
+  }
+
   public boolean isStalled() {
     return vitals.disk().stalledMillis()
         >= STALLED_AFTER_ELECTIONS * vitals.timers().electionMillis();

@@ -255,6 +255,14 @@ public final class RuleContext {
     return nowNanos - memory.memberFailures().quorumNanos();
   }
 
+  /**
+   * How long this node has watched its running etcd without seeing a quorum. etcd may be much older
+   * than the engine, and may have served all that time.
+   */
+  public long runsWithoutQuorumNanos() {
+    return Math.min(withoutQuorumNanos(), nowNanos - etcd().process().sinceNanos());
+  }
+
   /** Whose the backup store is. */
   public Fact<StoreStanding> store() {
     return seen.peers().signs().store();

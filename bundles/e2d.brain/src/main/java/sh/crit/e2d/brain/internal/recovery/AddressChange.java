@@ -182,7 +182,7 @@ public final class AddressChange {
                     .step(
                         NodeStatus.LEARNER,
                         "the address of this learner has changed, and it does not catch up",
-                        new Step.Halt()));
+                        new Step.Halt(context.self().clientUrl())));
   }
 
   /**
@@ -191,10 +191,12 @@ public final class AddressChange {
    * here and none can show its data, that is likely.
    */
   public static Optional<Decision> inspectData(RuleContext context) {
-    long runs = context.nowNanos() - context.etcd().process().sinceNanos();
+    long timeout = Math.max(SLOW_START_NANOS, context.spec().healthTimeout().toNanos());
     boolean due =
         context.data().state() == DataDescriptor.State.UNKNOWN
-            && runs > Math.max(SLOW_START_NANOS, context.spec().healthTimeout().toNanos())
+            && context.runsWithoutQuorumNanos() > timeout
+            && context.etcd().isReached()
+            && !context.checkup().self().isLoading()
             && (context.clusterPeers().stream().anyMatch(p -> hasNewAddress(context, p.data()))
                 || isNothingKnown(context));
     return due
@@ -203,7 +205,7 @@ public final class AddressChange {
                 .step(
                     NodeStatus.DEGRADED,
                     "no quorum since etcd started; its data has to show where the members were",
-                    new Step.Halt()))
+                    new Step.Halt(context.self().clientUrl())))
         : Optional.empty();
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
@@ -149,9 +148,8 @@ public record QuorumLossDetector(
    * Another node that proposes a recovery has seen that too.
    */
   private static boolean hasLongLackedQuorum(RuleContext context) {
-    EtcdProcessState etcd = context.etcd().process();
-    return etcd.running()
-        ? context.nowNanos() - etcd.sinceNanos() > context.spec().healthTimeout().toNanos()
+    return context.etcd().running()
+        ? context.runsWithoutQuorumNanos() > context.spec().healthTimeout().toNanos()
         : context.memory().quorumLoss().sinceNanos().isPresent()
             || context.clusterPeers().stream().anyMatch(p -> p.recovery().isPresent());
   }

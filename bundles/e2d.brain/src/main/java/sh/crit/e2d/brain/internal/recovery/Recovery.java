@@ -300,7 +300,7 @@ public final class Recovery {
           builder.step(
               NodeStatus.DEGRADED,
               loss.describe() + "; the nodes compare their data",
-              new Step.Halt()));
+              new Step.Halt(context.self().clientUrl())));
     }
     return Optional.of(agree(context, loss, builder));
   }

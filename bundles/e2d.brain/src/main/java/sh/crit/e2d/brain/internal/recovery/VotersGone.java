@@ -79,7 +79,7 @@ public final class VotersGone {
               .step(
                   NodeStatus.DEGRADED,
                   "the machines of too many voters are gone for etcd to finish its start",
-                  new Step.Halt()));
+                  new Step.Halt(context.self().clientUrl())));
     }
     return (context.hasHeld(Condition.ORPHANED, CERTAIN) || hasJustMadeWay(context))
             && context.hasStore()
@@ -123,7 +123,7 @@ public final class VotersGone {
         data.members().stream().anyMatch(m -> m.id() == data.memberId() && !m.learner());
     if (context.etcd().running()) {
       boolean learns = data.members().isEmpty() ? context.memory().joining().isPresent() : !votes;
-      return learns ? Optional.of(new Step.Halt()) : Optional.empty();
+      return learns ? Optional.of(new Step.Halt(context.self().clientUrl())) : Optional.empty();
     }
     if (data.isIntact() && !votes && !data.members().isEmpty()) {
       return Optional.of(

@@ -36,6 +36,7 @@ final class ClusterPoller {
     this.clientUrl = clientUrl;
     this.lastVoter = new LastVoter(parts, clientUrl);
     this.watch = new FactPoller<>(parts.scheduler(), "etcd", onNews);
+    watch.reset(new Fact.Unknown<>("not checked yet", "etcd", parts.scheduler().nanos(), true));
   }
 
   Fact<ClusterReading> fact() {

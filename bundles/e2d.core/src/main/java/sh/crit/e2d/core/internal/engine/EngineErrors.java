@@ -40,6 +40,12 @@ final class EngineErrors {
     }
   }
 
+  /** etcd is no longer in the state that a step was decided on. */
+  static E2dException outdated(String why) {
+    return new E2dException(
+        ErrorCode.PRECONDITION_FAILED, "core.confirm", "etcd", why + "; the node decides again");
+  }
+
   /** The data directory is not what a step was decided on. */
   static E2dException dataChanged(String message) {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, "core.confirm", "data", message);

@@ -2,6 +2,7 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
 import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.spi.etcd.DataDirectory;
@@ -44,6 +45,15 @@ public record EngineParts(
     VitalsSource vitals,
     OwnerParts owner) {
   private static final Duration HEARD = Duration.ofSeconds(6);
+
+  /** Whether the member at this URL answers a read with a quorum. */
+  public boolean serves(String clientUrl, Duration deadline) {
+    try {
+      return !cluster.read(List.of(clientUrl), deadline).members().isEmpty();
+    } catch (E2dException e) {
+      return false;
+    }
+  }
 
   /** The peers that were heard within the last seconds. */
   List<NodeInfo> heard() {

@@ -103,7 +103,7 @@ final class EtcdRestart {
         if (!state.running()) {
           return Optional.of(state.lastExit().map(EtcdRestart::describe).orElse("it ended"));
         }
-        if (serves(clientUrl)) {
+        if (parts.serves(clientUrl, READ)) {
           return Optional.empty();
         }
         changes.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS);
@@ -119,14 +119,6 @@ final class EtcdRestart {
 
   private static String describe(EtcdExit exit) {
     return exit.detail().isEmpty() ? "it ended, " + exit.reason() : exit.detail();
-  }
-
-  private boolean serves(String clientUrl) {
-    try {
-      return !parts.cluster().read(List.of(clientUrl), READ).members().isEmpty();
-    } catch (E2dException e) {
-      return false;
-    }
   }
 
   private void startPrevious(Path former, String failure, String name) throws E2dException {

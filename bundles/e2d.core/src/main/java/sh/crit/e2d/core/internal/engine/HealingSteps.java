@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Step;
@@ -37,7 +36,7 @@ final class HealingSteps {
   private void takeLeadership(Step.TakeLeadership take) throws E2dException {
     EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);
     if (own.term() != take.term() || own.leaderId() != take.from().id()) {
-      throw outdated("the leadership has moved since the decision");
+      throw EngineErrors.outdated("the leadership has moved since the decision");
     }
     parts.cluster().handOver(take.from().clientUrls().get(0), own.memberId(), MOVE_DEADLINE);
   }
@@ -46,7 +45,7 @@ final class HealingSteps {
     Member successor = successor(give);
     // After one long request to all members, a follower may merely have finished a moment sooner.
     if (reading(List.of(give.clientUrl()), HURRIED).isPresent()) {
-      throw outdated("etcd serves again");
+      throw EngineErrors.outdated("etcd serves again");
     }
     try {
       parts.cluster().handOver(give.clientUrl(), successor.id(), HURRIED);
@@ -78,7 +77,7 @@ final class HealingSteps {
         return member;
       }
     }
-    throw outdated("no other voter serves and follows this member");
+    throw EngineErrors.outdated("no other voter serves and follows this member");
   }
 
   private Optional<ClusterReading> reading(List<String> urls, Duration deadline) {
@@ -92,7 +91,7 @@ final class HealingSteps {
 
   private void abort(Step.AbortEtcd abort) throws E2dException {
     if (works(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
-      throw outdated("etcd no longer hangs");
+      throw EngineErrors.outdated("etcd no longer hangs");
     }
     parts.process().abort();
   }
@@ -105,10 +104,5 @@ final class HealingSteps {
     } catch (E2dException e) {
       return false;
     }
-  }
-
-  private static E2dException outdated(String why) {
-    return new E2dException(
-        ErrorCode.PRECONDITION_FAILED, "core.confirm", "etcd", why + "; the node decides again");
   }
 }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.engine;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,8 @@ final class RecoverySteps {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecoverySteps.class);
 
+  private static final Duration READ_DEADLINE = Duration.ofSeconds(3);
+
   private final EngineParts parts;
 
   RecoverySteps(EngineParts parts) {
@@ -32,7 +35,7 @@ final class RecoverySteps {
   }
 
   void addTo(StepTable table) {
-    table.on(Step.Halt.class, (step, run) -> parts.process().stop(StepRunner.STOP_TIMEOUT));
+    table.on(Step.Halt.class, (step, run) -> halt(step));
     table.on(
         Step.Recover.class,
         (step, run) -> recoverAlone(confirmUnchanged(step.ballot()), false, run));
@@ -42,6 +45,13 @@ final class RecoverySteps {
     table.on(
         Step.GiveUpCluster.class,
         (step, run) -> run.save(run.state().withRemovedBy(0).withoutPromises()));
+  }
+
+  private void halt(Step.Halt halt) throws E2dException {
+    if (parts.serves(halt.clientUrl(), READ_DEADLINE)) {
+      throw EngineErrors.outdated("etcd serves with a quorum");
+    }
+    parts.process().stop(StepRunner.STOP_TIMEOUT);
   }
 
   private void storeRemains() throws E2dException {

@@ -101,18 +101,10 @@ public final class ConfigReconciler {
   private List<String> preserve() {
     try {
       parts.process().program().preserve();
-      parts.process().program().reviewFlags(this::serves);
+      parts.process().program().reviewFlags(() -> parts.serves(engine.config().clientUrl(), READ));
       return List.of();
     } catch (E2dException e) {
       return List.of(e.getMessage());
-    }
-  }
-
-  private boolean serves() {
-    try {
-      return !parts.cluster().read(List.of(engine.config().clientUrl()), READ).members().isEmpty();
-    } catch (E2dException e) {
-      return false;
     }
   }
 

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.etcd.Lineage;
 import sh.crit.e2d.spi.order.PreparedOrder;
@@ -21,6 +22,7 @@ import sh.crit.e2d.spi.order.PreparedOrder;
 final class EtcdOrders {
   private static final Duration STATUS = Duration.ofSeconds(3);
 
+  private final EtcdProcess process;
   private final EtcdProgram program;
   private final NodeControl control;
   private final RollingChange rolling;
@@ -29,7 +31,8 @@ final class EtcdOrders {
   private final PreChangeBackup backups;
 
   EtcdOrders(EngineParts parts, NodeControl control, RollingChange rolling) {
-    this.program = parts.process().program();
+    this.process = parts.process();
+    this.program = process.program();
     this.control = control;
     this.rolling = rolling;
     this.peerTls = new PeerTls(control);
@@ -109,10 +112,11 @@ final class EtcdOrders {
    *     single outdated configuration must not cause
    */
   Order.Intent forConfiguration() throws E2dException {
-    if (minorUpgrade().isEmpty()) {
+    String next = program.nextVersion();
+    // A status request that fails must not turn an upgrade into a plain restart.
+    if (Lineage.isSameLine(version().orElse(process.version()), next)) {
       return new Order.Restart(Optional.empty());
     }
-    String next = program.nextVersion();
     if (Lineage.isDowngrade(next, control.cluster().versions())) {
       throw NodeControl.refused(
           "the cluster goes back to etcd "

@@ -21,9 +21,11 @@ class DecisionHistoryTest {
     logger.addAppender(lines);
     DecisionHistory history = new DecisionHistory();
     try {
-      history.ordered(Instant.EPOCH, new Step.Halt());
+      history.ordered(Instant.EPOCH, new Step.Halt("http://n1:2379"));
       history.ended(
-          "n1", new Step.Halt(), new E2dException(ErrorCode.FAILED, "etcd.stop", "", "it hangs"));
+          "n1",
+          new Step.Halt("http://n1:2379"),
+          new E2dException(ErrorCode.FAILED, "etcd.stop", "", "it hangs"));
     } finally {
       logger.detachAppender(lines);
     }

@@ -41,6 +41,18 @@ class HealingStepsTest {
   }
 
   @Test
+  void anEtcdThatServesAgainIsNotHalted() {
+    bench.running = true;
+    bench.etcds.reading = Optional.of(cluster(voter(1), voter(2), voter(3)));
+    run(new Step.Halt(OWN));
+    assertTrue(bench.running);
+
+    bench.etcds.blocked = Set.of(1L);
+    run(new Step.Halt(OWN));
+    assertFalse(bench.running);
+  }
+
+  @Test
   void aMemberThatServesReadsIsNotRemovedAsUseless() {
     ClusterReading reading = cluster(voter(1), voter(2), voter(3));
     bench.etcds.reading = Optional.of(reading);

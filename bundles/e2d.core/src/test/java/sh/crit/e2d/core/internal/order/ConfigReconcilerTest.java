@@ -109,6 +109,18 @@ class ConfigReconcilerTest {
   }
 
   @Test
+  void newVersionIsNoPlainRestartWhileEtcdTellsNoStatus() {
+    bench.program.version = "3.6.4";
+    bench.etcds.answering = Set.of(2L, 3L);
+    ConfigReconciler reconciler = bench.reconciler();
+
+    reconciler.reconcile();
+
+    assertEquals(List.of(), bench.stops);
+    assertWaits(reconciler, "answer");
+  }
+
+  @Test
   void newVersionIsAnUpgradeAfterABackup() {
     bench.preChangeBackup.configured = true;
     bench.program.version = "3.6.4";

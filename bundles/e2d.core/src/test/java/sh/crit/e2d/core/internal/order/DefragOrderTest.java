@@ -201,7 +201,7 @@ class DefragOrderTest {
   @Test
   void anEarlyVersionIsNotKilled() throws Exception {
     members(voter(1));
-    bench.program.version = "3.4.23";
+    bench.etcds.version = "3.4.23";
 
     bench.order(Kind.DEFRAG, "");
 

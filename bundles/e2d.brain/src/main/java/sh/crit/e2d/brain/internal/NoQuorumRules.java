@@ -1,0 +1,133 @@
+package sh.crit.e2d.brain.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.recovery.AddressChange;
+import sh.crit.e2d.brain.internal.recovery.DataMembers;
+import sh.crit.e2d.brain.internal.recovery.Recovery;
+import sh.crit.e2d.brain.internal.recovery.VotersGone;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
+
+/** Rules while the local etcd runs, and this node has no reading with a quorum. */
+final class NoQuorumRules {
+  /** An etcd that was started this recently is still starting, not failing. */
+  private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final Pattern LATE =
+      Pattern.compile("no answer in time|timed out|deadline exceeded|is outdated");
+
+  private NoQuorumRules() {}
+
+  static Decision decide(RuleContext context) {
+    if (context.lockout().isPresent()) {
+      return new DecisionBuilder(context, Situation.NO_QUORUM)
+          .wait(
+              NodeStatus.DEGRADED,
+              context.seen().isPasswordRefusedHere()
+                  ? NodeStatus.PASSWORD_REFUSED
+                  : "etcd does not let this node see the cluster, so it changes nothing",
+              List.of(WaitingState.LOCKED_OUT.of(context.lockout().get())));
+    }
+    return Recovery.decide(context)
+        .or(() -> AddressChange.inspectData(context))
+        .or(() -> awaitAnswer(context))
+        .orElseGet(() -> awaitQuorum(context));
+  }
+
+  /** A node that has no answer from its etcd cannot say that the quorum is lost. */
+  private static Optional<Decision> awaitAnswer(RuleContext context) {
+    if (isStarting(context)) {
+      return Optional.empty();
+    }
+    if (context.clusterFact().isPending()) {
+      return Optional.of(
+          new DecisionBuilder(context, Situation.NONE)
+              .wait(
+                  NodeStatus.STARTING,
+                  "etcd is running, and e2d has not checked it yet",
+                  List.of(WaitingState.MOMENT.of("etcd to answer"))));
+    }
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.NO_QUORUM);
+    String problem = context.clusterFact().problem();
+    if (isUnreachable(context)) {
+      String awaited =
+          "etcd to answer (" + problem + "); if clients fail too, stop and start this node";
+      return Optional.of(
+          builder.wait(
+              NodeStatus.DEGRADED,
+              "e2d cannot reach its etcd, and leaves it running",
+              List.of(WaitingState.SICKNESS.of(awaited))));
+    }
+    return isUnanswered(context)
+        ? Optional.of(
+            builder.wait(
+                NodeStatus.DEGRADED,
+                "etcd runs, but has not answered in time; this node changes nothing",
+                List.of(WaitingState.UNANSWERED.of(problem))))
+        : Optional.empty();
+  }
+
+  private static boolean isUnreachable(RuleContext context) {
+    return context.data().state() == DataDescriptor.State.UNKNOWN
+        && !context.etcd().isReached()
+        && context.runsWithoutQuorumNanos() > context.spec().healthTimeout().toNanos();
+  }
+
+  private static boolean isStarting(RuleContext context) {
+    return context.nowNanos() - context.etcd().process().sinceNanos() < STARTING_NANOS;
+  }
+
+  private static Decision awaitQuorum(RuleContext context) {
+    boolean young = isStarting(context);
+    List<String> missing = DataMembers.of(context).missing();
+    Awaited waitingFor =
+        young && missing.isEmpty() && context.size() == 1
+            ? WaitingState.MOMENT.of("etcd to answer")
+            : WaitingState.QUORUM.of(
+                missing.isEmpty()
+                    ? "a quorum: " + context.clusterFact().problem()
+                    : "members not present: " + String.join(", ", missing));
+    Decision waiting =
+        new DecisionBuilder(context, young ? Situation.POWER_CYCLE : Situation.NO_QUORUM)
+            .wait(
+                young ? NodeStatus.STARTING : NodeStatus.DEGRADED,
+                young
+                    ? "etcd is starting"
+                    : "etcd runs, but sees no quorum; this node changes nothing",
+                !young
+                        && (!missing.isEmpty() || isLearner(context))
+                        && context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()
+                    ? List.of(waitingFor, remedy(context))
+                    : List.of(waitingFor));
+    return DecisionBuilder.alsoWaiting(
+        waiting, young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
+  }
+
+  /** While a majority is present, a late answer is no evidence that the quorum is lost. */
+  private static boolean isUnanswered(RuleContext context) {
+    return LATE.matcher(context.clusterFact().problem()).find()
+        && DataMembers.of(context).majorityHere()
+        && !isLearner(context);
+  }
+
+  /** What the operator can do about members that stay away. */
+  static Awaited remedy(RuleContext context) {
+    return isLearner(context)
+        ? WaitingState.RECOVERY_BY_VOTER.of()
+        : WaitingState.RECOVERY.of("or, if the missing members are lost for good");
+  }
+
+  /** An etcd that has never seen a quorum does not tell about its data. */
+  private static boolean isLearner(RuleContext context) {
+    return VotersGone.isOfLearner(context.data()) || context.memory().joining().isPresent();
+  }
+}

@@ -1,0 +1,48 @@
+package sh.crit.e2d.brain.internal;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.WaitingState;
+
+/**
+ * Keeps every rule from stopping etcd before this node has read the cluster. To a rule, a cluster
+ * that was not asked yet looks like one without a quorum. That is the state of a new engine after a
+ * bundle swap, and of a node whose process was suspended.
+ */
+final class StopGuard {
+  /** A failed reading is dated by its question, and stays until the next one has timed out too. */
+  private static final long FAILURE_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private StopGuard() {}
+
+  static Decision check(RuleContext context, Decision decision) {
+    boolean stops =
+        decision
+            .step()
+            .filter(s -> s instanceof Step.Halt || s instanceof Step.AbortEtcd)
+            .isPresent();
+    if (!stops || context.cluster().isPresent() || hasFoundNoQuorum(context)) {
+      return decision;
+    }
+    return new DecisionBuilder(context.with(decision.memory()), decision.situation())
+        .wait(
+            decision.status(),
+            decision.reason(),
+            List.of(WaitingState.MOMENT.of("a new reading of the cluster")));
+  }
+
+  /** One failure is not enough, because the first request of a new client may time out. */
+  private static boolean hasFoundNoQuorum(RuleContext context) {
+    Fact<ClusterReading> last = context.seen().cluster();
+    boolean failed = last.value().isEmpty() && !last.isPending();
+    return failed
+        && context.nowNanos() - last.atNanos() <= FAILURE_LIFETIME_NANOS
+        && context.withoutQuorumNanos() >= context.spec().readingLifetime().toNanos();
+  }
+}
