@@ -29,7 +29,7 @@ class ChaosIT {
   private static final List<String> WITHOUT_IPV4 =
       List.of(
           "--set size=5,family=ipv6 --play split,power-cycle",
-          "--set size=1,family=ipv6,tls=on --play full-disk,new-addresses,grow-and-shrink",
+          "--set size=1,family=ipv6,tls=on --play swap-bundles,full-disk,new-addresses,grow-and-shrink",
           "--set family=ipv6,checks=on --play wipe,one-way,kill-both");
 
   /**

@@ -294,8 +294,11 @@ public final class ChaosNode implements AutoCloseable {
     line.addAll(equipment.environment());
     line.addAll(wrapper);
     line.add(home.resolve("bin/e2d").toString());
-    line.addAll(words);
+    // The shell takes all words after its flags as its line.
+    int flags = words.get(0).equals("shell") ? 1 : words.size();
+    line.addAll(words.subList(0, flags));
     line.addAll(List.of("-c", config().toString()));
+    line.addAll(words.subList(flags, words.size()));
     return line;
   }
 

@@ -24,6 +24,7 @@ public final class FaultCatalog {
           fault("kill-etcd", BRIEF, ProcessFaults::killEtcd),
           fault("kill-appliance", BRIEF, ProcessFaults::killAppliance),
           fault("kill-both", BRIEF, ProcessFaults::killBoth),
+          fault("swap-bundles", BRIEF, BundleSwaps::play),
           fault("wipe", BRIEF, ProcessFaults::wipe, TAKES_DATA),
           fault("corrupt", BRIEF, ProcessFaults::corrupt, TAKES_DATA),
           fault("full-disk", BRIEF, ProcessFaults::fullDisk),

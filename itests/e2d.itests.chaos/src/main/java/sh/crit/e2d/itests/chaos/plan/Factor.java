@@ -28,6 +28,8 @@ public enum Factor {
   ZONES("off", "on"),
   /** What becomes of the data of a terminated machine. */
   VOLUMES("lost", "kept"),
+  /** An old cluster has run for longer than the default timeouts before its first fault. */
+  AGE("new", "old"),
   /** With any, the members are plain etcds, and so many of their machines have a companion. */
   COMPANIONS("0", "1", "3");
 

@@ -22,7 +22,7 @@ public final class Senseless {
                   + " kill-etcd kill-appliance kill-both full-disk freeze-etcd freeze-appliance"
                   + " freeze-both power-cycle majority-dies isolate one-way flap slow peer-port"
                   + " client-port rolling-restart majority-returns stalled-store filling-disk"
-                  + " stalled-disk read-only-disk wrong-clock")
+                  + " stalled-disk read-only-disk wrong-clock swap-bundles")
               .split(" ", -1));
 
   private static final List<Rule> RULES =

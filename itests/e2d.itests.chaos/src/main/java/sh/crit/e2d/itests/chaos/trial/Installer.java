@@ -31,6 +31,7 @@ final class Installer {
   /** Longer than most brief faults, so that a member is only sometimes removed for its absence. */
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration OLD = Duration.ofMinutes(6);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int VALUES_IN_A_MEGABYTE = 10;
 
@@ -205,6 +206,12 @@ final class Installer {
     } else if (setUp.has(Factor.BACKUPS)) {
       Waits.until("the first backup", () -> member.order("snapshot"));
     }
+    Waits.pass(ageing(setUp));
+  }
+
+  /** Returns how long the cluster runs before its first fault. */
+  static Duration ageing(SetUp setUp) {
+    return setUp.has(Factor.AGE) ? OLD : Duration.ZERO;
   }
 
   private static void requireSpread(ChaosCluster cluster, List<ChaosNode> founders) {

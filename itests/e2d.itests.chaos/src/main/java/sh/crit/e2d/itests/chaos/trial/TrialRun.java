@@ -69,17 +69,21 @@ public final class TrialRun {
     }
   }
 
-  /** Begins the rounds that bring most for a time, of which no set-up gets more than half. */
+  /**
+   * Begins the rounds that bring most for a time, of which no set-up gets more than half for its
+   * rounds.
+   */
   public void covering(Covering covering, Duration time) {
     long start = System.nanoTime();
     BooleanSupplier goesOn = () -> Waits.since(start).compareTo(time) < 0;
     while (goesOn.getAsBoolean() && !(ledger.isKept() && covering.isComplete())) {
       SetUp setUp = covering.nextSetUp();
       long founded = System.nanoTime();
+      Duration share = time.dividedBy(2).plus(Installer.ageing(setUp));
       play(
           setUp,
           () ->
-              goesOn.getAsBoolean() && Waits.since(founded).compareTo(time.dividedBy(2)) < 0
+              goesOn.getAsBoolean() && Waits.since(founded).compareTo(share) < 0
                   ? covering.nextRound(setUp)
                   : Optional.empty());
     }
