@@ -39,6 +39,8 @@ public enum Factor {
   @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
   private final List<String> drawn;
 
+  private final String prefix = name().toLowerCase(Locale.ROOT) + "=";
+
   Factor(String... drawn) {
     this.drawn = List.of(drawn);
   }
@@ -50,7 +52,7 @@ public enum Factor {
 
   /** Returns a value with the name of the setting, as options and reports have it. */
   public String is(String value) {
-    return name().toLowerCase(Locale.ROOT) + "=" + value;
+    return prefix + value;
   }
 
   /**

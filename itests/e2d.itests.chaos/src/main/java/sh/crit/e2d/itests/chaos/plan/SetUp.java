@@ -36,7 +36,7 @@ public record SetUp(Map<Factor, String> values) {
     return partial.stream()
         .map(SetUp::new)
         .filter(Senseless::isSensible)
-        .map(setUp -> Map.entry(setUp, setUp.special().size()))
+        .map(setUp -> Map.entry(setUp, Stream.of(Factor.values()).filter(setUp::has).count()))
         .sorted(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .toList();
