@@ -24,7 +24,7 @@ require_jdk() {
   # "javac 17.0.15", "javac 1.8.0_402", "javac 26-ea"
   release=$("$javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
   [ -n "$release" ] || die "$javac does not tell its version"
-  [ "$release" -ge 17 ] || die "JDK 17 or newer is needed; $javac is $("$javac" -version 2>&1)"
+  [ "$release" -ge 17 ] || die "$javac is $("$javac" -version 2>&1); install a JDK 17 or newer, and set JAVA_HOME to it"
 }
 
 at_least() {
@@ -43,16 +43,6 @@ installed() {
   printf '%s\n' "$mvn"
 }
 
-download() {
-  if command -v curl >/dev/null; then
-    curl -fsSL --retry 3 --connect-timeout 20 --max-time 600 -o "$2" "$1"
-  elif command -v wget >/dev/null; then
-    wget -q --tries=3 --timeout=60 -O "$2" "$1"
-  else
-    die "no Maven $MVNW_MINIMUM or newer on PATH, and neither curl nor wget to get one"
-  fi
-}
-
 sum_of() {
   if command -v sha512sum >/dev/null; then sha512sum "$1"; else shasum -a 512 "$1"; fi | cut -d ' ' -f 1
 }
@@ -68,6 +58,7 @@ own() {
 }
 
 fetch() {
+  . "$root/distribution/lib/download.sh"
   mkdir -p "$dists"
   stage=$(mktemp -d "$dists/.stage.XXXXXX")
   trap 'rm -rf "$stage"' EXIT
@@ -75,9 +66,9 @@ fetch() {
   trap 'exit 143' TERM HUP
   archive=$stage/maven.tar.gz
   printf 'mvnw: getting Maven %s into %s\n' "$MVNW_VERSION" "$dists" >&2
-  download "$MVNW_ARCHIVE/$MVNW_VERSION/binaries/apache-maven-$MVNW_VERSION-bin.tar.gz" "$archive" ||
+  download_url "$MVNW_ARCHIVE/$MVNW_VERSION/binaries/apache-maven-$MVNW_VERSION-bin.tar.gz" "$archive" ||
     die "no Maven $MVNW_MINIMUM or newer on PATH, and $MVNW_ARCHIVE cannot be reached" \
-      "install Maven (Debian: apt-get install maven), or put an unpacked Maven at $maven"
+      "install the package maven, or put an unpacked Maven at $maven"
   [ "$(sum_of "$archive")" = "$MVNW_SHA512" ] ||
     die "the archive of Maven $MVNW_VERSION has not the sum that .mvn/wrapper/maven.settings names; nothing was unpacked"
   tar -xzf "$archive" -C "$stage"

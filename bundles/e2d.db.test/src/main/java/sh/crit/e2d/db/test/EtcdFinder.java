@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Finds the etcd to run: the one that {@code E2D_ETCD_DIR} names, or else Debian's package, the Go
- * module, or the etcd on PATH. What had to be fetched stays in the user's cache.
+ * module, the official release, or the etcd on PATH. A download stays in the user's cache.
  */
 final class EtcdFinder {
   /** Set in the build of e2d, which has found it already. */
@@ -18,7 +18,13 @@ final class EtcdFinder {
 
   private static final List<String> SCRIPTS =
       List.of(
-          "fetch-etcd", "lib/etcd-from-debian.sh", "lib/debian-sources.awk", "lib/etcd-from-go.sh");
+          "fetch-etcd",
+          "lib/architecture.sh",
+          "lib/debian-sources.awk",
+          "lib/download.sh",
+          "lib/etcd-from-debian.sh",
+          "lib/etcd-from-go.sh",
+          "lib/etcd-from-release.sh");
 
   private EtcdFinder() {}
 

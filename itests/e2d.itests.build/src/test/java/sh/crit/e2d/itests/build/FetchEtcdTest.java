@@ -23,6 +23,7 @@ class FetchEtcdTest {
   private static final String GO =
       """
       case $1 in
+        version) echo "go version go1.26.0 linux/amd64" ;;
         get) case $2 in *@v$served) ;; *) echo "go: $2: not found"; exit 1 ;; esac ;;
         build) printf '#!/bin/sh\\necho "etcd Version: %s"\\n' $served > "$5"; chmod 755 "$5" ;;
         list) echo .; echo Apache-2.0 > LICENSE ;;
@@ -102,6 +103,24 @@ class FetchEtcdTest {
   }
 
   @Test
+  void namesAGoThatIsTooOld() throws Exception {
+    script.program("go", "echo go version go1.19.8 linux/amd64");
+    Outcome run = script.run(FETCH, "--version", "3.6.17");
+    assertEquals(1, run.code());
+    assertTrue(run.err().contains("is Go 1.19.8, but building etcd needs Go 1.26"), run.err());
+  }
+
+  @Test
+  void micromambaReplacesAGoThatIsTooOld() throws Exception {
+    Path newer = directory.resolve("go");
+    Script.executable(newer, "served=3.6.17", GO);
+    script.program("go", "echo go version go1.19.8 linux/amd64");
+    script.program("micromamba", "mkdir -p $5/bin && cp " + newer + " $5/bin");
+    Outcome run = script.run(FETCH, "--version", "3.6.17");
+    assertEquals(cache("3.6.17").toString(), run.lastLine(), run.err());
+  }
+
+  @Test
   void aSimilarVersionReplacesOneThatGoCannotBuild() throws Exception {
     apt.offers("forky", "3.5.33-1");
     script.program("go", "served=3.6.17", GO);
@@ -138,7 +157,7 @@ class FetchEtcdTest {
     apt.offers("forky", "3.5.30-2").contains("3.4.1");
     Outcome run = script.run(FETCH, "--version", "3.5.30");
     assertEquals(1, run.code());
-    assertTrue(run.err().contains("does not run on this machine"), run.err());
+    assertTrue(run.err().contains("is not a working etcd 3.5.30"), run.err());
     assertFalse(Files.exists(cache("3.5.30")));
   }
 

@@ -23,7 +23,7 @@ final class Script {
   private static final List<String> TOOLS =
       List.of(
           ("awk basename cat chmod chown cp cut dirname env grep head id ln ls mkdir mktemp mv printf rm sed sh timeout tr"
-                  + " uname")
+                  + " uname gzip od readlink sha256sum tar touch")
               .split(" "));
 
   private final Path directory;
@@ -48,6 +48,7 @@ final class Script {
       program(tool, "exec " + find(tool) + " \"$@\"");
     }
     environment.put("PATH", directory.resolve("bin").toString());
+    environment.put("E2D_ETCD_MIRROR", "off");
     environment.put("HOME", directory.resolve("home").toString());
     environment.put("TMPDIR", directory.resolve("tmp").toString());
   }
