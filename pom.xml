@@ -30,7 +30,7 @@
 
     <!-- The etcd of the quickstart and of the bundles' tests. Held back to what Debian has, so that they need no Go. -->
     <etcd.version>3.5.30</etcd.version>
-    <!-- The two etcds of the archive, the packages and the image, which are built with Go. New clusters get the newer one. -->
+    <!-- The two etcds of the archive, the packages and the image. New clusters get the newer one. -->
     <etcd.older.version>3.5.37</etcd.older.version>
     <etcd.newer.version>3.6.18</etcd.newer.version>
     <!-- A directory with etcd, etcdctl and etcdutl; given as -De2d.etcd.dir=…, nothing is fetched. -->
@@ -42,8 +42,13 @@
     <!-- Tests with the tag "long" are left to the profiles "full" and "rest". -->
     <e2d.test.with/>
     <e2d.test.without>long</e2d.test.without>
-    <!-- So are Error Prone and, in a build with tests, the packages for Debian and Fedora. -->
+    <!-- So is Error Prone. -->
     <e2d.quick>true</e2d.quick>
+    <!-- A quick build makes an appliance with only the etcd of the tests, and neither archive nor packages, which take minutes.
+         It has its own directory, so that it never replaces what may be deployed. -->
+    <e2d.etcd.newer.skip>true</e2d.etcd.newer.skip>
+    <e2d.target>${maven.multiModuleProjectDirectory}/distribution/target</e2d.target>
+    <e2d.output>${e2d.target}/quick</e2d.output>
     <!-- The file through which the JVMs of all modules share the machine: see RoomKeeper in e2d.testkit. -->
     <e2d.test.room>${maven.multiModuleProjectDirectory}/target/test-room</e2d.test.room>
     <!-- Most tests are over before the second compiler pays; modules that compute have both. -->
@@ -375,6 +380,8 @@
         <e2d.test.without/>
         <e2d.test.longOptions>-XX:+UseSerialGC</e2d.test.longOptions>
         <e2d.quick>false</e2d.quick>
+        <e2d.output>${e2d.target}</e2d.output>
+        <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
       </properties>
     </profile>
     <profile>
@@ -385,7 +392,31 @@
         <e2d.test.without/>
         <e2d.test.longOptions>-XX:+UseSerialGC</e2d.test.longOptions>
         <e2d.quick>false</e2d.quick>
+        <e2d.output>${e2d.target}</e2d.output>
+        <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
       </properties>
+    </profile>
+    <profile>
+      <id>packages</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties>
+        <e2d.output>${e2d.target}</e2d.output>
+        <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-architecture</id>
+      <activation><property><name>e2d.arch</name></property></activation>
+      <properties>
+        <e2d.output>${e2d.target}/${e2d.arch}</e2d.output>
+        <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- It overrides the profiles above. -->
+      <id>quick-appliance</id>
+      <activation><property><name>e2d.etcd.newer.skip</name><value>true</value></property></activation>
+      <properties><e2d.output>${e2d.target}/quick</e2d.output></properties>
     </profile>
     <profile>
       <!-- A test that is asked for with -Dtest runs whatever its tag is. -->

@@ -18,11 +18,19 @@
     <e2d.cds>true</e2d.cds>
     <!-- -De2d.packages=false leaves .deb and .rpm out. -->
     <e2d.packages>true</e2d.packages>
-    <!-- With true, the appliance has only Debian's etcd 3.5, and the build needs no Go. -->
-    <e2d.etcd.newer.skip>false</e2d.etcd.newer.skip>
-    <e2d.system>${project.build.directory}/system</e2d.system>
+    <rpm.skip>${e2d.etcd.newer.skip}</rpm.skip>
+    <jdeb.skip>${e2d.etcd.newer.skip}</jdeb.skip>
+    <!-- -De2d.arch=arm64 or amd64 builds for that architecture on any machine, in target/ARCH. -->
+    <e2d.arch>native</e2d.arch>
+    <e2d.system>${e2d.output}/system</e2d.system>
     <debArchitecture>amd64</debArchitecture>
     <rpmArchitecture>x86_64</rpmArchitecture>
+    <!-- No single name stands for "Java 17 or newer" in rpm. Red Hat gives java-headless only to the system's default Java, and
+         Temurin gives it no version, so that its Java 8 matches any range. All vendors provide names with the major version. -->
+    <rpmJava.default>(java-headless &gt;= 1:17 without java-headless &lt; 1:17)</rpmJava.default>
+    <rpmJava.headless>jre-17-headless or jre-21-headless or jre-25-headless or jre-26-headless or jre-27-headless or jre-28-headless or jre-29-headless</rpmJava.headless>
+    <rpmJava.jdk>java-17 or java-18 or java-19 or java-20 or java-21 or java-22 or java-23 or java-24 or java-25 or java-26 or java-27 or java-28 or java-29</rpmJava.jdk>
+    <rpmJava.jre>jre-17 or jre-18 or jre-19 or jre-20 or jre-21 or jre-22 or jre-23 or jre-24 or jre-25 or jre-26 or jre-27 or jre-28 or jre-29</rpmJava.jre>
   </properties>
 
   <dependencies>
@@ -98,6 +106,7 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <configuration>
           <finalName>e2d-${project.version}</finalName>
+          <outputDirectory>${e2d.output}</outputDirectory>
           <appendAssemblyId>false</appendAssemblyId>
           <attach>false</attach>
           <tarLongFileMode>posix</tarLongFileMode>
@@ -112,14 +121,24 @@
             </configuration>
           </execution>
           <execution>
+            <id>chart</id>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <descriptors><descriptor>src/assembly/chart.xml</descriptor></descriptors>
+              <overrideUid>0</overrideUid>
+              <overrideGid>0</overrideGid>
+              <overrideUserName>root</overrideUserName>
+              <overrideGroupName>root</overrideGroupName>
+            </configuration>
+          </execution>
+          <execution>
             <id>packed</id>
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
-              <descriptors>
-                <descriptor>src/assembly/packed.xml</descriptor>
-                <descriptor>src/assembly/chart.xml</descriptor>
-              </descriptors>
+              <skipAssembly>${e2d.etcd.newer.skip}</skipAssembly>
+              <descriptors><descriptor>src/assembly/packed.xml</descriptor></descriptors>
               <!-- Whoever builds it: root unpacks it as its own, and plugins/ of others is not trusted. -->
               <overrideUid>0</overrideUid>
               <overrideGid>0</overrideGid>
@@ -141,6 +160,7 @@
             <configuration>
               <skipNotDeployed>false</skipNotDeployed>
               <skipAttach>true</skipAttach>
+              <outputDirectory>${e2d.output}</outputDirectory>
               <outputFormat>json</outputFormat>
               <outputName>e2d-${project.version}-sbom</outputName>
               <includeBomSerialNumber>false</includeBomSerialNumber>
@@ -160,11 +180,12 @@
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/add-etcd</argument>
-                <argument>${project.build.directory}/e2d-${project.version}</argument>
+                <argument>${e2d.output}/e2d-${project.version}</argument>
                 <argument>${etcd.newer.version}</argument>
                 <argument>${etcd.older.version}</argument>
-                <argument>${e2d.etcd.newer.skip}</argument>
+                <argument>${e2d.arch}</argument>
               </arguments>
+              <skip>${e2d.etcd.newer.skip}</skip>
             </configuration>
           </execution>
           <execution>
@@ -175,9 +196,10 @@
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/finish</argument>
-                <argument>${project.build.directory}/e2d-${project.version}</argument>
+                <argument>${e2d.output}/e2d-${project.version}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
                 <argument>${e2d.cds}</argument>
+                <argument>${e2d.arch}</argument>
               </arguments>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
@@ -193,8 +215,10 @@
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/bom</argument>
-                <argument>${project.build.directory}/e2d-${project.version}-sbom.json</argument>
-                <argument>${project.build.directory}/e2d-${project.version}</argument>
+                <argument>${e2d.output}/e2d-${project.version}-sbom.json</argument>
+                <argument>${e2d.output}/e2d-${project.version}</argument>
+                <argument>${etcd.newer.version}</argument>
+                <argument>${etcd.older.version}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -206,10 +230,11 @@
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/build/stage</argument>
-                <argument>${project.build.directory}/e2d-${project.version}</argument>
+                <argument>${e2d.output}/e2d-${project.version}</argument>
                 <argument>${e2d.system}</argument>
                 <argument>${project.build.outputTimestamp}</argument>
               </arguments>
+              <skip>${e2d.etcd.newer.skip}</skip>
               <environmentVariables>
                 <JAVA_HOME>${java.home}</JAVA_HOME>
               </environmentVariables>
@@ -230,7 +255,7 @@
               <changesEnabled>false</changesEnabled>
               <attach>false</attach>
               <controlDir>${project.basedir}/src/system/deb</controlDir>
-              <deb>${project.build.directory}/e2d_${project.version}_${debArchitecture}.deb</deb>
+              <deb>${e2d.output}/e2d_${project.version}_${debArchitecture}.deb</deb>
               <!-- dpkg reads no POSIX headers. -->
               <tarLongFileMode>gnu</tarLongFileMode>
               <dataSet>
@@ -242,19 +267,31 @@
                   <mapper><type>perm</type><prefix>/etc</prefix><filemode>600</filemode></mapper>
                 </data>
                 <data>
+                  <src>${e2d.system}/etc/needrestart/restart.d/e2d.service</src>
+                  <type>file</type>
+                  <conffile>true</conffile>
+                  <mapper><type>perm</type><prefix>/etc/needrestart/restart.d</prefix><filemode>755</filemode></mapper>
+                </data>
+                <data>
+                  <src>${e2d.system}/etc/needrestart/conf.d/e2d.conf</src>
+                  <type>file</type>
+                  <conffile>true</conffile>
+                  <mapper><type>perm</type><prefix>/etc/needrestart/conf.d</prefix><filemode>644</filemode></mapper>
+                </data>
+                <data>
                   <type>template</type>
                   <paths><path>/etc/e2d</path></paths>
                 </data>
                 <data>
                   <src>${e2d.system}/usr</src>
                   <type>directory</type>
-                  <excludes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives</excludes>
+                  <excludes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives,**/new-plugin</excludes>
                   <mapper><type>perm</type><prefix>/usr</prefix><filemode>644</filemode></mapper>
                 </data>
                 <data>
                   <src>${e2d.system}/usr</src>
                   <type>directory</type>
-                  <includes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives</includes>
+                  <includes>lib/e2d/bin/**,lib/e2d/etcd/**/etcd*,lib/e2d/lib/make-archives,**/new-plugin</includes>
                   <mapper><type>perm</type><prefix>/usr</prefix><filemode>755</filemode></mapper>
                 </data>
                 <data>
@@ -286,7 +323,9 @@
               <attach>false</attach>
               <packageName>e2d</packageName>
               <summary>Runs highly available etcd clusters by itself</summary>
-              <description>e2d finds its peers, founds the cluster or joins it, restarts what crashed, replaces dead members, keeps backups that it has read back, brings a cluster back whose majority or whole data is lost, and waits, saying for what, whenever acting could lose data. It brings its own etcd.</description>
+              <description>e2d finds its peers, bootstraps or joins an etcd cluster, replaces dead
+members, makes verified backups, and restores the cluster after a total loss.
+It includes etcd.</description>
               <architecture>${rpmArchitecture}</architecture>
               <license>Apache-2.0</license>
               <group>System Environment/Daemons</group>
@@ -294,7 +333,12 @@
               <skipSigning>true</skipSigning>
               <snapshotBuildId>SNAPSHOT</snapshotBuildId>
               <outputFileName>e2d-${project.version}.${rpmArchitecture}.rpm</outputFileName>
-              <requires><require><name>java-headless</name><greaterOrEqual/><version>1:17</version></require></requires>
+              <targetDir>${e2d.output}</targetDir>
+              <requires>
+                <require><name>(${rpmJava.headless} or ${rpmJava.default} or ${rpmJava.jre} or ${rpmJava.jdk})</name></require>
+              </requires>
+              <!-- What dnf installs on a machine without Java. -->
+              <suggests><suggest><name>java-21-openjdk-headless</name></suggest></suggests>
               <prerequisites><prerequisite><name>/usr/sbin/useradd</name></prerequisite></prerequisites>
               <beforeInstallation><file>${project.basedir}/src/system/rpm/pre</file></beforeInstallation>
               <afterInstallation><file>${project.basedir}/src/system/rpm/post</file></afterInstallation>
@@ -311,6 +355,11 @@
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/etcd</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/3.6/etcd</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/lib/make-archives</prefix></when><mode>0755</mode></rule>
+                    <rule><when><type>file</type><suffix>/new-plugin</suffix></when><mode>0755</mode></rule>
+                    <rule><when><prefix>/usr/share/doc/e2d/LICENSE</prefix></when><license>true</license><last>true</last></rule>
+                    <rule><when><prefix>/usr/share/doc/e2d/licenses/</prefix></when><license>true</license><last>true</last></rule>
+                    <rule><when><type>file</type><prefix>/usr/share/doc/</prefix></when><documentation>true</documentation></rule>
+                    <rule><when><type>file</type><prefix>/usr/share/man/</prefix></when><documentation>true</documentation></rule>
                   </rules>
                 </ruleset>
               </rulesets>
@@ -327,6 +376,17 @@
                   <file>${e2d.system}/etc/e2d.conf</file>
                   <configuration>true</configuration><noreplace>true</noreplace>
                   <user>root</user><group>root</group><mode>0600</mode>
+                </entry>
+                <entry>
+                  <name>/etc/needrestart/restart.d/e2d.service</name>
+                  <file>${e2d.system}/etc/needrestart/restart.d/e2d.service</file>
+                  <user>root</user><group>root</group><mode>0755</mode>
+                </entry>
+                <entry>
+                  <name>/etc/needrestart/conf.d/e2d.conf</name>
+                  <file>${e2d.system}/etc/needrestart/conf.d/e2d.conf</file>
+                  <configuration>true</configuration><noreplace>true</noreplace>
+                  <user>root</user><group>root</group><mode>0644</mode>
                 </entry>
                 <entry>
                   <name>/etc/e2d</name>
@@ -349,8 +409,28 @@
                   <ruleset>tree</ruleset>
                 </entry>
                 <entry>
-                  <name>/usr/share</name>
-                  <collect><from>${e2d.system}/usr/share</from><directories>false</directories></collect>
+                  <name>/usr/share/doc</name>
+                  <collect><from>${e2d.system}/usr/share/doc</from></collect>
+                  <ruleset>tree</ruleset>
+                </entry>
+                <entry>
+                  <name>/usr/share/man</name>
+                  <collect><from>${e2d.system}/usr/share/man</from><directories>false</directories></collect>
+                  <ruleset>tree</ruleset>
+                </entry>
+                <entry>
+                  <name>/usr/share/bash-completion</name>
+                  <collect><from>${e2d.system}/usr/share/bash-completion</from><directories>false</directories></collect>
+                  <ruleset>tree</ruleset>
+                </entry>
+                <entry>
+                  <name>/usr/share/fish</name>
+                  <collect><from>${e2d.system}/usr/share/fish</from><directories>false</directories></collect>
+                  <ruleset>tree</ruleset>
+                </entry>
+                <entry>
+                  <name>/usr/share/zsh</name>
+                  <collect><from>${e2d.system}/usr/share/zsh</from><directories>false</directories></collect>
                   <ruleset>tree</ruleset>
                 </entry>
                 <entry>
@@ -376,13 +456,19 @@
       </properties>
     </profile>
     <profile>
-      <!-- Compressing the packages and building etcd take minutes, which the quick tests do not have. -->
-      <id>with-tests</id>
-      <activation><property><name>!skipTests</name></property></activation>
+      <id>for-arm64</id>
+      <activation><property><name>e2d.arch</name><value>arm64</value></property></activation>
       <properties>
-        <rpm.skip>${e2d.quick}</rpm.skip>
-        <jdeb.skip>${e2d.quick}</jdeb.skip>
-        <e2d.etcd.newer.skip>${e2d.quick}</e2d.etcd.newer.skip>
+        <debArchitecture>arm64</debArchitecture>
+        <rpmArchitecture>aarch64</rpmArchitecture>
+      </properties>
+    </profile>
+    <profile>
+      <id>for-amd64</id>
+      <activation><property><name>e2d.arch</name><value>amd64</value></property></activation>
+      <properties>
+        <debArchitecture>amd64</debArchitecture>
+        <rpmArchitecture>x86_64</rpmArchitecture>
       </properties>
     </profile>
     <profile>

@@ -53,7 +53,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
+            <e2d.distribution.dir>${e2d.output}/e2d-${project.version}</e2d.distribution.dir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

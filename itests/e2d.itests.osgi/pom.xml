@@ -41,7 +41,7 @@
         <configuration>
           <includes><include>**/*OSGiTest.java</include></includes>
           <systemPropertyVariables>
-            <e2d.distribution.dir>${maven.multiModuleProjectDirectory}/distribution/target/e2d-${project.version}</e2d.distribution.dir>
+            <e2d.distribution.dir>${e2d.output}/e2d-${project.version}</e2d.distribution.dir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -7,7 +7,7 @@
 
   <fileSets>
     <fileSet>
-      <directory>${project.build.directory}/e2d-${project.version}</directory>
+      <directory>${e2d.output}/e2d-${project.version}</directory>
       <outputDirectory>.</outputDirectory>
       <!-- Class archives fit the Java alone that made them: lib/make-archives. -->
       <excludes>
@@ -20,18 +20,18 @@
       </excludes>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/e2d-${project.version}</directory>
+      <directory>${e2d.output}/e2d-${project.version}</directory>
       <outputDirectory>.</outputDirectory>
       <includes><include>lib/make-archives</include><include>install</include></includes>
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/e2d-${project.version}/bin</directory>
+      <directory>${e2d.output}/e2d-${project.version}/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/e2d-${project.version}/etcd</directory>
+      <directory>${e2d.output}/e2d-${project.version}/etcd</directory>
       <outputDirectory>etcd</outputDirectory>
       <fileMode>0755</fileMode>
     </fileSet>

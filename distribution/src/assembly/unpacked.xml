@@ -23,6 +23,10 @@
       <outputDirectory>lib</outputDirectory>
     </fileSet>
     <fileSet>
+      <directory>src/system/needrestart</directory>
+      <outputDirectory>lib/needrestart</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>src/lib</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0755</fileMode>

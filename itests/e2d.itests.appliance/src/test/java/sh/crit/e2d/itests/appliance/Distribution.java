@@ -23,7 +23,11 @@ final class Distribution {
 
   /** Returns the sources from which it was built. */
   static Path sources() {
-    return home().getParent().getParent().getParent();
+    Path directory = Path.of("").toAbsolutePath();
+    while (!Files.isDirectory(directory.resolve(".mvn"))) {
+      directory = directory.getParent();
+    }
+    return directory;
   }
 
   /** Returns a copy for a test that changes the appliance. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -108,6 +109,7 @@ class OneNodeIT {
   @Order(2)
   @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void controlCInATerminalEndsTheCommandAndNotTheShell() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/script")), "script is not installed");
     String shell =
         "stty cols 200 rows 50; exec '%s' -c '%s'"
             .formatted(Distribution.bin("shell"), node.config());

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The files of a system service. {@code itests/checks/packages} runs it under systemd. */
 @Tag("long")
 class SystemPackagesIT {
-  private static final Path TARGET = Distribution.home().getParent();
   private static final Path TOP = Distribution.sources();
 
   @TempDir Path dir;
@@ -56,6 +55,7 @@ class SystemPackagesIT {
     assertEquals(List.of(), hidden);
     assertTrue(isReadable(dir.resolve("etc/e2d.yaml")));
     assertFalse(isReadable(dir.resolve("etc/e2d.conf")));
+    assertTrue(Files.isExecutable(dir.resolve("etc/needrestart/restart.d/e2d.service")));
   }
 
   private static boolean isReadable(Path file) {
@@ -101,11 +101,9 @@ class SystemPackagesIT {
   }
 
   @Test
-  void theArchiveHasNoFilesForOneJavaOnly() throws IOException {
-    Path archive;
-    try (Stream<Path> files = Files.list(TARGET)) {
-      archive = files.filter(file -> file.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
-    }
+  void theArchiveHasNoFilesForOneJavaOnly() {
+    assumeTrue(Files.exists(Path.of(Distribution.etcd("3.6"))), "a quick build makes no archive");
+    Path archive = Path.of(Distribution.home() + ".tar.gz");
     String names = Commands.run(List.of("tar", "-tzf", archive.toString())).orFail();
     assertTrue(names.contains("/lib/make-archives\n"), names);
     assertTrue(names.contains("/install\n"), names);
