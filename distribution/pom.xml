@@ -20,6 +20,7 @@
     <e2d.packages>true</e2d.packages>
     <rpm.skip>${e2d.etcd.newer.skip}</rpm.skip>
     <jdeb.skip>${e2d.etcd.newer.skip}</jdeb.skip>
+    <cyclonedx.skip>${e2d.etcd.newer.skip}</cyclonedx.skip>
     <!-- -De2d.arch=arm64 or amd64 builds for that architecture on any machine, in target/ARCH. -->
     <e2d.arch>native</e2d.arch>
     <e2d.system>${e2d.output}/system</e2d.system>
