@@ -25,6 +25,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <e2d.failOnWarning>true</e2d.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -333,9 +334,9 @@
           <parameters>true</parameters>
           <proc>none</proc>
           <showWarnings>true</showWarnings>
+          <failOnWarning>${e2d.failOnWarning}</failOnWarning>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-exports</arg>
-            <arg>-Werror</arg>
             <!-- Otherwise each joining of strings generates classes when it first runs, which slows every start. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -374,6 +375,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Each JDK adds warnings, which must not stop the build on a system that has no JDK 17. -->
+      <id>newer-jdk</id>
+      <activation><jdk>[18,)</jdk></activation>
+      <properties><e2d.failOnWarning>false</e2d.failOnWarning></properties>
+    </profile>
     <profile>
       <id>full</id>
       <properties>

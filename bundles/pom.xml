@@ -121,7 +121,7 @@
               <skip>${e2d.internal}</skip>
               <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
               <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
+              <failOnWarnings>${e2d.failOnWarning}</failOnWarnings>
               <!-- The jars are no Java modules, and no site has their Javadoc. -->
               <legacyMode>true</legacyMode>
               <detectOfflineLinks>false</detectOfflineLinks>
