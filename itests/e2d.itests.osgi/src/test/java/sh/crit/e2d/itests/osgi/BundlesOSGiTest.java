@@ -185,8 +185,7 @@ class BundlesOSGiTest {
   private String e2d(String... words) throws E2dException {
     NodeFiles files = new NodeFiles(directory.resolve("data"));
     await("the socket").atMost(PATIENCE).until(() -> Files.exists(files.controlSocket()));
-    Call.Editor editor =
-        ConfigurationFile.forShell(new ConfigurationSource.File(file), Map.of(), true);
+    Call.Editor editor = ConfigurationFile.forOwnNode(new ConfigurationSource.File(file), Map.of());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new ControlClient(files, ClientTimeouts.WORK, false, editor)
         .call(List.of(words), false, out, out);
