@@ -2,13 +2,10 @@ package sh.crit.e2d.shell.internal.terminal;
 
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.threadio.ThreadIO;
-import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
 /**
@@ -22,8 +19,6 @@ import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Runnable builtins) {
   /** The order in which commands without a scope are found: e2d's first. */
   private static final String SCOPES = "e2d:gogo:*";
-
-  private static final String UPDATE = "felix:update";
 
   /** A new session, which the caller must close. */
   CommandSession session(InputStream in, PrintStream out, PrintStream err) {
@@ -41,25 +36,6 @@ public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Runnable b
           };
       session.put(GogoCommands.FRAMEWORK_LOG, withHint);
     }
-    if (session.get(UPDATE) instanceof Function update) {
-      session.put(UPDATE, uninterrupted(update));
-    }
     return session;
-  }
-
-  /**
-   * Runs a command on a thread of its own. Felix leaves a bundle stopped if its update is
-   * interrupted, and the update of a bundle that the shell needs interrupts all sessions.
-   */
-  private static Function uninterrupted(Function command) {
-    return (session, arguments) -> {
-      FutureTask<Object> task = new FutureTask<>(() -> command.execute(session, arguments));
-      DaemonThreads.start("e2d-bundle-update", task);
-      try {
-        return task.get();
-      } catch (ExecutionException e) {
-        throw e.getCause() instanceof Exception cause ? cause : e;
-      }
-    };
   }
 }

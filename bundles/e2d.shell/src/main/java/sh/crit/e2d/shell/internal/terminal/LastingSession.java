@@ -39,9 +39,11 @@ final class LastingSession extends CommandSessionImpl {
   @Override
   public Object get(String name) {
     Object found = super.get(name);
-    return name != null && name.contains(":") && found instanceof Function command
-        ? Redirections.of(command)
-        : found;
+    if (name == null || !name.contains(":") || !(found instanceof Function command)) {
+      return found;
+    }
+    boolean updates = command.equals(super.get("felix:update"));
+    return Redirections.of(updates ? new BundleUpdate(command) : command);
   }
 
   @Override

@@ -72,7 +72,6 @@ final class BundleSwaps {
           node.e2d("shell", "update " + bundle.id());
           return !ask(node, modified).equals(before);
         });
-    node.e2d("shell", "refresh " + bundle.id());
   }
 
   private static String ask(ChaosNode node, String line) {
