@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.text.WaitingState;
 
 /** Puts the gravest trouble of a cluster into one sentence. */
 final class Diagnosis {
@@ -56,6 +57,7 @@ final class Diagnosis {
       boolean explains =
           other.cause().equals("no-quorum")
               && first.cause().impairs()
+              && status.waitingFor().stream().noneMatch(WaitingState.UNANSWERED::matches)
               && cluster.about(this::isLostWithoutCause).isEmpty();
       Headline top =
           explains
