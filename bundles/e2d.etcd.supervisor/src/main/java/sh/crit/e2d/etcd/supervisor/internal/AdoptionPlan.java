@@ -21,8 +21,11 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
 
   private static final long GIB = 1L << 30;
 
+  /** Every etcd stores this cluster version until all founding members have been reached. */
+  private static final String UNDECIDED = "3.0.0";
+
   boolean upgrades() {
-    return Lineage.isLaterLine(etcdVersion, dataVersion);
+    return !dataVersion.equals(UNDECIDED) && Lineage.isLaterLine(etcdVersion, dataVersion);
   }
 
   boolean skipsVersion() {

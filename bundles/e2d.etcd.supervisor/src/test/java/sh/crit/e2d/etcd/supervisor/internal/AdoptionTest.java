@@ -23,6 +23,7 @@ class AdoptionTest {
     "3.4.0, 3.5.30, true, false",
     "3.4.0, 3.6.1, true, true",
     "3.5.0, 3.5.30, false, false",
+    "3.0.0, 3.5.30, false, false",
     "'', 3.5.30, false, false"
   })
   void onlyAnotherMinorVersionNeedsAPlan(
