@@ -44,6 +44,9 @@ public final class SystemService {
           "BindPaths",
           "BindReadOnlyPaths");
 
+  /** systemd 239 shows this for the bind paths, even if there are none. */
+  private static final String UNPRINTABLE = "[unprintable]";
+
   private static final List<String> WITHOUT_SYSTEMD =
       List.of("User=e2d", "EnvironmentFiles=/etc/e2d.conf");
   private static final Pattern CONFIG_FLAG =
@@ -131,7 +134,7 @@ public final class SystemService {
     return properties.stream()
         .filter(line -> line.startsWith(name + "="))
         .map(line -> line.substring(name.length() + 1))
-        .filter(value -> !value.isEmpty());
+        .filter(value -> !value.isEmpty() && !value.equals(UNPRINTABLE));
   }
 
   /** Whether systemd knows the service. */

@@ -22,6 +22,16 @@ class SystemServiceTest {
   }
 
   @Test
+  void theSandboxOmitsWhatSystemdCannotShow() {
+    SystemService service =
+        new SystemService(List.of("ProtectHome=yes", "BindPaths=[unprintable]"));
+
+    assertEquals(
+        List.of("--property=ProtectHome=yes"),
+        service.wrappers().get(0).stream().filter(word -> word.startsWith("--property")).toList());
+  }
+
+  @Test
   void theEnvironmentFileOverridesTheUnit(@TempDir Path dir) throws IOException {
     Path file =
         Files.writeString(dir.resolve("e2d.conf"), "E2D_CONFIG_ARGS=-c /srv/e2d.yaml\nE2D_NAME=\n");
