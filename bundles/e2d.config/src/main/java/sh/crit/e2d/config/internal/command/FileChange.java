@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.command;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,13 +51,20 @@ record FileChange(Settings settings, List<SettingChange> changes) {
     }
     settings.adopt(changes);
     ChangeEffects effects = new ChangeEffects(before, settings.state(), settings.plugins());
+    List<String> warnings =
+        new ArrayList<>(
+            result.warnings().stream().map(ConfigurationProblem::toString).distinct().toList());
+    if (before.isEmpty()) {
+      warnings.add(
+          "the file was invalid before, so effects on other keys and new risks to the data are not listed; check the values with e2d config show");
+    }
     return new ChangeReport(
         file.toString(),
         differs,
         changes.stream().map(change -> effects.of(change, differs)).toList(),
         effects.besides(changes),
         effects.risks(),
-        result.warnings().stream().map(ConfigurationProblem::toString).distinct().toList());
+        warnings);
   }
 
   /** Empty if the file has a mistake, which this change corrects. */
