@@ -40,6 +40,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.testkit.cloud.RealApiServer;
+import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
@@ -422,7 +423,11 @@ class ChartIT {
     environment.put("E2D_HOST", "127.0.0.1");
     environment.put("KUBERNETES_SERVICE_HOST", "127.0.0.1");
     environment.put("KUBERNETES_SERVICE_PORT", Integer.toString(server.port));
-    String config = below(root, configuration(objects));
+    // A port that is in use fails the validation, and this machine may run an etcd.
+    for (String name : List.of("E2D_CLIENT_ADDR", "E2D_PEER_ADDR", "E2D_GOSSIP_ADDR")) {
+      environment.put(name, "0.0.0.0:" + FreePorts.next());
+    }
+    String config = below(root, configuration(objects)).replace(":2381", ":" + FreePorts.next());
     Commands.run(
             List.of(Distribution.bin("e2d"), "config", "validate", "-c", "-"), environment, config)
         .orFail();
