@@ -28,7 +28,12 @@ public record ConfigurationProblem(ErrorCode code, ValueOrigin origin, String me
 
   /** Ignores the line number, which an edit of the file may have changed. */
   boolean isSameAs(ConfigurationProblem other) {
-    return origin.key().equals(other.origin.key()) && message.equals(other.message);
+    return origin.key().equals(other.origin.key()) && withoutSizes().equals(other.withoutSizes());
+  }
+
+  /** The free space of a disk changes between two checks. */
+  private String withoutSizes() {
+    return message.replaceAll("[\\d.]+ ([KMG]iB|B|bytes) free", "");
   }
 
   /** {@code <file>:<line>: <key>: <message>}, one line. */

@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.machine;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -48,6 +49,7 @@ public record MachineChecks(
     }
     boolean adoptsEtcd = starts() && own.etcd().isPresent();
     etcd();
+    foreignData(files);
     quota();
     new CompanionCheck(loaded, Instant.now(), starts(), problems).check();
     if (usable) {
@@ -88,6 +90,20 @@ public record MachineChecks(
       flags.validate();
     } else {
       flags.beforeStart();
+    }
+  }
+
+  /** Only a running node can read the version of etcd's data. */
+  private void foreignData(NodeFiles files) {
+    boolean asked = occasion instanceof Occasion.Validation || occasion.sets(Keys.ETCD_BINARY);
+    boolean foreign =
+        Files.exists(files.member().resolve("wal")) && Files.notExists(files.etcdLaunch());
+    if (asked && foreign) {
+      problems.warn(
+          loaded.origin(Keys.ETCD_BINARY),
+          "is not compared with the data in "
+              + files.member()
+              + ", which e2d has never run; if the minor versions differ, the node waits without etcd, and e2d status says what to do");
     }
   }
 
