@@ -109,13 +109,20 @@ final class EtcdOrders {
    * The order that a change of the configuration requires.
    *
    * @throws E2dException PRECONDITION_FAILED if the whole cluster would be downgraded, which a
-   *     single outdated configuration must not cause
+   *     single outdated configuration must not cause, or if nobody has asked for the other minor
+   *     version
    */
   Order.Intent forConfiguration() throws E2dException {
     String next = program.nextVersion();
     // A status request that fails must not turn an upgrade into a plain restart.
     if (Lineage.isSameLine(version().orElse(process.version()), next)) {
       return new Order.Restart(Optional.empty());
+    }
+    if (program.difference().wanted().stream().noneMatch(line -> line.startsWith("etcd.binary:"))) {
+      throw NodeControl.refused(
+          "a restart would also change etcd to "
+              + next
+              + "; run e2d upgrade, or set etcd.binary to the version that runs");
     }
     if (Lineage.isDowngrade(next, control.cluster().versions())) {
       throw NodeControl.refused(

@@ -32,6 +32,22 @@ class ConfigReconcilerTest {
     assertTrue(reconciler.waiting().get(0).contains(what), reconciler.waiting().get(0));
   }
 
+  private void configureNewVersion() {
+    bench.program.version = "3.6.4";
+    bench.program.difference = new Difference(List.of("etcd.binary: /b instead of /a"), List.of());
+  }
+
+  @Test
+  void anotherSettingCausesNoUpgrade() {
+    bench.program.version = "3.6.4";
+    ConfigReconciler reconciler = bench.reconciler();
+
+    reconciler.reconcile();
+
+    assertEquals(List.of(), bench.stops);
+    assertWaits(reconciler, "run e2d upgrade");
+  }
+
   @Test
   void doesNothingWithoutAChange() {
     bench.program.difference = new Difference(List.of(), List.of("a note"));
@@ -78,7 +94,7 @@ class ConfigReconcilerTest {
   @Test
   void waitsUntilTheChangeIsOver() {
     bench.preChangeBackup.configured = true;
-    bench.program.version = "3.6.4";
+    configureNewVersion();
     ConfigReconciler reconciler = bench.reconciler();
     List<String> meanwhile = new ArrayList<>();
     bench.preChangeBackup.meanwhile =
@@ -110,7 +126,7 @@ class ConfigReconcilerTest {
 
   @Test
   void newVersionIsNoPlainRestartWhileEtcdTellsNoStatus() {
-    bench.program.version = "3.6.4";
+    configureNewVersion();
     bench.etcds.answering = Set.of(2L, 3L);
     ConfigReconciler reconciler = bench.reconciler();
 
@@ -123,7 +139,7 @@ class ConfigReconcilerTest {
   @Test
   void newVersionIsAnUpgradeAfterABackup() {
     bench.preChangeBackup.configured = true;
-    bench.program.version = "3.6.4";
+    configureNewVersion();
 
     bench.reconciler().reconcile();
 

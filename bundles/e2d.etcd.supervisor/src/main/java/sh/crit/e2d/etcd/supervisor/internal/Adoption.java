@@ -54,6 +54,9 @@ final class Adoption {
 
   /** Refuses a plan that is not confirmed. */
   void check() throws E2dException {
+    if (running.getAsLong() == 0 && origin.isReplacedByOlderData()) {
+      origin.expectMarker();
+    }
     if (running.getAsLong() == 0 && origin.isForeign()) {
       forgetLastStart();
     }

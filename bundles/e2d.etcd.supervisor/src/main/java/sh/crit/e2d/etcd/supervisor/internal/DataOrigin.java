@@ -3,12 +3,16 @@ package sh.crit.e2d.etcd.supervisor.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.etcd.internal.program.KeptVersion;
 
 /**
  * Tells the data that e2d has run from that of another etcd. A marker file in the member directory
@@ -40,6 +44,26 @@ record DataOrigin(NodeFiles files) {
                 files.etcdVersion(),
                 files.logs().resolve("etcd.log"))
             .noneMatch(Files::exists);
+  }
+
+  /**
+   * Whether data of an older etcd has replaced what a release without markers last ran. A member in
+   * a rolling upgrade is older than its binary too, but its etcd has logged since it was put there.
+   */
+  boolean isReplacedByOlderData() {
+    try {
+      FileTime placed = (FileTime) Files.getAttribute(files.member(), "unix:ctime");
+      return Files.notExists(marker())
+          && placed.compareTo(Files.getLastModifiedTime(files.logs().resolve("etcd.log"))) > 0
+          && new AdoptionPlan(
+                  DatabaseReader.clusterVersion(files.database()),
+                  KeptVersion.ofLastStart(files),
+                  0,
+                  List.of())
+              .upgrades();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Marks the present data as e2d's. No start depends on that. */

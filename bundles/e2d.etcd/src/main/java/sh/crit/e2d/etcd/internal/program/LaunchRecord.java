@@ -123,7 +123,10 @@ public record LaunchRecord(
     List<String> found = new ArrayList<>();
     Path next = now.binary.path();
     if (!binary.identity().equals(now.binary.identity())) {
-      if (!configured.equals(now.configured)) {
+      // Removing the key asks for no particular version, so it must not cause an upgrade.
+      boolean unasked =
+          now.configured.isEmpty() && !binary.version().isSameLine(now.binary.version());
+      if (!configured.equals(now.configured) && !unasked) {
         wanted.add("etcd.binary: " + next + " instead of " + binary.path());
       } else if (binary.path().equals(next)) {
         found.add("the file of the running etcd, " + next + ", was replaced");

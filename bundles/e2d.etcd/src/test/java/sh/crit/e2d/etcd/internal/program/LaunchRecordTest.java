@@ -51,6 +51,19 @@ class LaunchRecordTest {
         running.differenceTo(record("", "one", trust, List.of("--cert-file=/c"))).wanted());
   }
 
+  @Test
+  void removingTheBinaryAsksForNoOtherMinorVersion() {
+    EtcdBinary old =
+        new EtcdBinary(
+            Path.of("/bin/old"), "old", EtcdVersion.find("etcd Version: 3.4.23").orElseThrow());
+    LaunchRecord running = new LaunchRecord("/bin/old", old, List.of(), TLS);
+    LaunchRecord bundled = record("", "two", List.of(), TLS);
+
+    assertEquals(List.of(), running.differenceTo(bundled).wanted());
+    assertEquals(
+        1, record("/bin/one", "one", List.of(), TLS).differenceTo(bundled).wanted().size());
+  }
+
   /**
    * The format of the first release. Both versions read and write it, whichever adopts the other's
    * etcd.
