@@ -74,7 +74,11 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
       node = context.checker().check(choice);
     }
     EtcdFirst first =
-        new EtcdFirst(context.around().layout().home(), choice, context.around().environment());
+        new EtcdFirst(
+            context.around().layout().home(),
+            choice,
+            context.around().environment(),
+            node.configuration().network());
     first.start(
         node.files(),
         new NamedPeers(context.around().layout(), Versions.own(), node.configuration())::areOnly);

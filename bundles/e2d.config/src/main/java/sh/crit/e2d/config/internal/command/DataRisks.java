@@ -21,6 +21,7 @@ record DataRisks(Configuration before, Configuration after) {
             risks.encryption(),
             risks.bundles(),
             risks.members(),
+            risks.companion(),
             risks.dataDir())
         .flatMap(Optional::stream)
         .toList();
@@ -106,6 +107,12 @@ record DataRisks(Configuration before, Configuration after) {
         decreases(Keys.CLUSTER_SIZE),
         "The number of members that hold the data falls from %s to %s."
             .formatted(before.requiredClusterSize(), after.requiredClusterSize()));
+  }
+
+  private Optional<String> companion() {
+    return when(
+        before.isCompanion() && !after.isCompanion(),
+        "This node stops being a companion, so it no longer backs up the etcd that it watched.");
   }
 
   private Optional<String> dataDir() {

@@ -29,6 +29,7 @@ import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.machine.RunningListeners;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.config.internal.schema.Pid;
@@ -309,10 +310,11 @@ final class ActiveConfiguration {
   }
 
   private void activate(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
+    Configuration running = inForce == null ? RunningListeners.applyTo(loaded) : inForce;
     LiveUpdate update =
-        inForce == null
-            ? new LiveUpdate(loaded.configuration(), List.of())
-            : LiveUpdate.of(inForce, loaded.configuration());
+        running.equals(loaded.configuration())
+            ? new LiveUpdate(running, List.of())
+            : LiveUpdate.of(running, loaded.configuration());
     try {
       Set<String> written = publish(update.inForce());
       if (!written.isEmpty()) {

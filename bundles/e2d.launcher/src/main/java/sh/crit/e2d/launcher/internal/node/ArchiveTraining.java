@@ -109,7 +109,8 @@ public final class ArchiveTraining {
     Optional<RestartRecord> record = RestartRecord.parse(Files.readString(files.etcdRestart()));
     CommandParser.parse(layout.commands(), List.of("run", "-c", choice.label()));
     new DataDisks(files, layout, System.getenv()).awaited();
-    new EtcdFirst(layout.home(), choice, System.getenv()).start(files, peers::areOnly);
+    new EtcdFirst(layout.home(), choice, System.getenv(), peers.configuration().network())
+        .start(files, peers::areOnly);
     if (record.isPresent()) {
       MemberListCheck question =
           new MemberListCheck(

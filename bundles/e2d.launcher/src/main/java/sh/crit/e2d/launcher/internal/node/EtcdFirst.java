@@ -30,6 +30,8 @@ import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.common.process.DetachedProcess;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.config.Configuration.Network;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
@@ -66,6 +68,7 @@ public final class EtcdFirst {
   private final Path home;
   private final ConfigurationChoice choice;
   private final Map<String, String> environment;
+  private final Network network;
   private String result = "";
 
   /**
@@ -74,8 +77,11 @@ public final class EtcdFirst {
    * @param home the directory of the appliance
    * @param choice the configuration of the appliance
    * @param environment the process environment
+   * @param network the configured addresses
    */
-  public EtcdFirst(Path home, ConfigurationChoice choice, Map<String, String> environment) {
+  public EtcdFirst(
+      Path home, ConfigurationChoice choice, Map<String, String> environment, Network network) {
+    this.network = network;
     this.home = home;
     this.choice = choice;
     this.environment = environment;
@@ -175,6 +181,11 @@ public final class EtcdFirst {
     if (changed.isPresent()) {
       return changed.map(name -> "the " + name + " has changed");
     }
+    // A record that was written while a change was pending has the new file, but the old addresses.
+    if (differs(record, "--listen-client-urls=", network.client())
+        || differs(record, "--listen-peer-urls=", network.peer())) {
+      return Optional.of("its addresses have changed");
+    }
     Duration outage = Duration.between(lastSignOfLife(files), Instant.now());
     if (outage.isNegative() || outage.compareTo(MAX_OUTAGE) > 0) {
       return Optional.of("it last ran " + HumanText.duration(outage) + " ago");
@@ -197,6 +208,12 @@ public final class EtcdFirst {
                 .map(MemberListCheck::doubt)
                 .filter(d -> !d.isEmpty())
                 .collect(Collectors.joining("; ")));
+  }
+
+  private static boolean differs(RestartRecord record, String flag, Listener configured) {
+    Optional<String> urls = MemberListCheck.flag(record.commandLine(), flag);
+    return urls.isPresent()
+        && !urls.get().endsWith("/" + new HostPort(configured.bindHost(), configured.port()));
   }
 
   /** The address in a URL of etcd. */

@@ -26,6 +26,8 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.machine.StartConditions;
+import sh.crit.e2d.config.Configuration.Network;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.spi.etcd.RestartPermit;
 import sh.crit.e2d.spi.etcd.RestartRecord;
 
@@ -80,7 +82,12 @@ class EtcdFirstTest {
   }
 
   private boolean starts() throws IOException {
-    new EtcdFirst(directory, ConfigurationChoice.ofFile(configuration), ENVIRONMENT)
+    Listener any = new Listener("127.0.0.1", EtcdFirst.address(PEER_URL), false);
+    new EtcdFirst(
+            directory,
+            ConfigurationChoice.ofFile(configuration),
+            ENVIRONMENT,
+            new Network(any, any, any))
         .start(files, members -> namesOnlyMembers);
     boolean started = running().isPresent();
     assertEquals(started, Files.exists(files.etcdRestart()), "a doubt must not be forgotten");

@@ -1,0 +1,90 @@
+package sh.crit.e2d.config.internal.machine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.values.Address;
+
+/**
+ * The addresses of an etcd that has outlived the previous e2d. They stay in force until the node is
+ * stopped. Otherwise an update of e2d would apply a pending change of {@code listen.peer} or {@code
+ * listen.client}, and announce ports on which nothing listens.
+ */
+public final class RunningListeners {
+  private RunningListeners() {}
+
+  /** Returns the configuration with the addresses of the running etcd, if there is one. */
+  public static Configuration applyTo(LoadResult.Loaded loaded) {
+    Configuration configured = loaded.configuration();
+    NodeFiles files = new NodeFiles(configured.dataDir());
+    List<String> line =
+        RecordedProcesses.in(files, loaded.origin(Keys.DATA_DIR), new Problems())
+            .etcd()
+            .filter(etcd -> isLaunched(files, etcd))
+            .map(etcd -> ProcessInfo.of(etcd).commandLine())
+            .orElse(List.of());
+    Map<Key<?>, Object> values = new HashMap<>(configured.values());
+    values.put(
+        Keys.LISTEN_CLIENT,
+        listener(
+            configured.network().client(),
+            address(line, "--listen-client-urls="),
+            address(line, "--advertise-client-urls=")));
+    values.put(
+        Keys.LISTEN_PEER,
+        listener(
+            configured.network().peer(),
+            address(line, "--listen-peer-urls="),
+            address(line, "--initial-advertise-peer-urls=")));
+    return new Configuration(values);
+  }
+
+  /** The temporary etcd of an interrupted recovery or upgrade has no launch record. */
+  private static boolean isLaunched(NodeFiles files, ProcessHandle etcd) {
+    try {
+      return Files.readString(files.etcdLaunch()).startsWith(etcd.pid() + " ");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static Listener listener(
+      Listener configured, Optional<HostPort> bound, Optional<HostPort> advertised) {
+    // A read-only etcd listens on a private port, behind a proxy that follows the configuration.
+    if (bound.isEmpty() || advertised.isEmpty() || bound.get().port() != advertised.get().port()) {
+      return configured;
+    }
+    String host = bound.get().host();
+    boolean sameHost =
+        host.equals(configured.bindHost())
+            || (Address.isUnspecified(host) && Address.isUnspecified(configured.bindHost()));
+    return sameHost && bound.get().port() == configured.port()
+        ? configured
+        : new Listener(host, advertised.get(), configured.tls());
+  }
+
+  /** Empty unless the URLs of this flag have exactly one address, as those that e2d writes do. */
+  private static Optional<HostPort> address(List<String> line, String flag) {
+    List<String> all =
+        line.stream()
+            .filter(word -> word.startsWith(flag + "http"))
+            .flatMap(word -> Stream.of(word.substring(flag.length()).split(",", -1)))
+            .map(url -> url.replaceFirst("^https?://", ""))
+            .distinct()
+            .toList();
+    return all.size() == 1 ? Optional.of(HostPort.parse(all.get(0), 0)) : Optional.empty();
+  }
+}
