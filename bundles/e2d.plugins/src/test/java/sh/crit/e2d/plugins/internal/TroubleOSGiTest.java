@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -134,7 +135,12 @@ class TroubleOSGiTest extends PluginsFixture {
     // A group with the user's name has only that user; with a umask of 002 this is common.
     Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-rw-r--"));
     reconcile();
-    assertView("b.jar", State.ACTIVE, "1.0.0", "");
+    PosixFileAttributes file = Files.readAttributes(open, PosixFileAttributes.class);
+    if (file.group().getName().equals(file.owner().getName())) {
+      assertView("b.jar", State.ACTIVE, "1.0.0", "");
+    } else {
+      assertView("b.jar", State.REFUSED, "", "chmod go-w " + open);
+    }
   }
 
   @Test
