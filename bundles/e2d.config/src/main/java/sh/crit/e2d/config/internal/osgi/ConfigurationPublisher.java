@@ -83,6 +83,7 @@ public final class ConfigurationPublisher
   private final ServiceRegistration<SynchronousConfigurationListener> writes;
   private volatile Optional<ConfigFilePoller> manifest = Optional.empty();
   private volatile boolean rejected;
+  private volatile boolean deactivated;
   private long polls;
 
   /** Reads the framework properties, publishes the configuration, and starts to watch the file. */
@@ -191,6 +192,7 @@ public final class ConfigurationPublisher
    */
   @Deactivate
   public void deactivate() {
+    deactivated = true;
     context.removeBundleListener(bundles);
     context.removeBundleListener(plugins);
     writes.unregister();
@@ -291,8 +293,11 @@ public final class ConfigurationPublisher
         ErrorCode.FAILED, "config.change", source.label(), "the change is saved, but " + why);
   }
 
-  private void reload() {
-    reload(List.of());
+  /** A poll that is already under way must not write after the deactivation. */
+  private synchronized void reload() {
+    if (!deactivated) {
+      reload(List.of());
+    }
   }
 
   private synchronized void reload(List<SettingChange> decided) {

@@ -56,6 +56,8 @@ abstract class PublisherFixture {
   void tearDown() {
     if (publisher != null) {
       publisher.deactivate();
+      // This waits for a reload in progress, which writes below the temporary directory.
+      publisher.disclose();
     }
     logger().detachAppender(log);
   }
