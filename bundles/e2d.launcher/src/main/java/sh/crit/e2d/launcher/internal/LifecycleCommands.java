@@ -73,15 +73,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
       waited = true;
       node = context.checker().check(choice);
     }
-    EtcdFirst first =
-        new EtcdFirst(
-            context.around().layout().home(),
-            choice,
-            context.around().environment(),
-            node.configuration().network());
-    first.start(
-        node.files(),
-        new NamedPeers(context.around().layout(), Versions.own(), node.configuration())::areOnly);
+    EtcdFirst first = startEtcdFirst(node, choice);
     if (StartWait.ownName(node).isPresent()) {
       if (!awaitOwnName(node.files(), choice)) {
         return ProgramContext.SUCCESS;
@@ -101,6 +93,19 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     first.report();
     boolean detached = new NodeRun(context.around().layout(), Versions.own()).run(node, choice);
     return detached ? DETACHED : ProgramContext.SUCCESS;
+  }
+
+  private EtcdFirst startEtcdFirst(Checked node, ConfigurationChoice choice) {
+    EtcdFirst first =
+        new EtcdFirst(
+            context.around().layout().home(),
+            choice,
+            context.around().environment(),
+            node.configuration().network());
+    first.start(
+        node.files(),
+        new NamedPeers(context.around().layout(), Versions.own(), node.configuration())::areOnly);
+    return first;
   }
 
   /** The configuration is read again each time, so that a correction of it ends the wait too. */

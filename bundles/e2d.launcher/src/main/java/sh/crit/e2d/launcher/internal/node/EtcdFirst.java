@@ -181,9 +181,7 @@ public final class EtcdFirst {
     if (changed.isPresent()) {
       return changed.map(name -> "the " + name + " has changed");
     }
-    // A record that was written while a change was pending has the new file, but the old addresses.
-    if (differs(record, "--listen-client-urls=", network.client())
-        || differs(record, "--listen-peer-urls=", network.peer())) {
+    if (hasOtherAddresses(record)) {
       return Optional.of("its addresses have changed");
     }
     Duration outage = Duration.between(lastSignOfLife(files), Instant.now());
@@ -208,6 +206,14 @@ public final class EtcdFirst {
                 .map(MemberListCheck::doubt)
                 .filter(d -> !d.isEmpty())
                 .collect(Collectors.joining("; ")));
+  }
+
+  /**
+   * A record that was written while a change was pending has the new file, but the old addresses.
+   */
+  private boolean hasOtherAddresses(RestartRecord record) {
+    return differs(record, "--listen-client-urls=", network.client())
+        || differs(record, "--listen-peer-urls=", network.peer());
   }
 
   private static boolean differs(RestartRecord record, String flag, Listener configured) {
