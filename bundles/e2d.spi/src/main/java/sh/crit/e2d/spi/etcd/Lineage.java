@@ -75,6 +75,11 @@ public final class Lineage {
         .isPresent();
   }
 
+  /** Whether a version has the minor version that directly follows that of another. */
+  public static boolean isNextLine(String one, String after) {
+    return parse(one).flatMap(next -> parse(after).filter(v -> isBefore(v, next))).isPresent();
+  }
+
   /**
    * Why a member must not change to a version.
    *

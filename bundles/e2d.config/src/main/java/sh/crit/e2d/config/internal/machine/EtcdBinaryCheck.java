@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.etcd.BundledEtcds;
@@ -23,7 +24,8 @@ import sh.crit.e2d.config.internal.model.Problems;
  */
 public final class EtcdBinaryCheck {
   private static final String NAME = "etcd";
-  private static final Pattern VERSION = Pattern.compile("etcd Version: \\d{1,4}\\.\\d{1,4}\\.");
+  private static final Pattern VERSION =
+      Pattern.compile("etcd Version: (\\d{1,4}\\.\\d{1,4}\\.\\S*)");
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_BYTES = 4096;
   private static final int QUOTED = 80;
@@ -73,12 +75,7 @@ public final class EtcdBinaryCheck {
   /** The evidence that a file is not etcd; empty if it is. */
   private static Optional<String> noEtcd(Path binary) {
     try {
-      Process process =
-          new ProcessBuilder(binary.toString(), "--version")
-              .redirectErrorStream(true)
-              .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
-              .start();
-      return judge(ProgramOutput.of(process, TIMEOUT, MAX_BYTES));
+      return judge(askVersion(binary));
     } catch (IOException e) {
       String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       return Optional.of("does not run: " + reason);
@@ -86,6 +83,28 @@ public final class EtcdBinaryCheck {
       Thread.currentThread().interrupt();
       return Optional.of("was interrupted");
     }
+  }
+
+  /** Returns an empty string if the binary does not tell its version. */
+  static String version(Path binary) {
+    try {
+      Matcher found = VERSION.matcher(askVersion(binary).text());
+      return found.find() ? found.group(1) : "";
+    } catch (IOException e) {
+      return "";
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return "";
+    }
+  }
+
+  private static ProgramOutput askVersion(Path binary) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(binary.toString(), "--version")
+            .redirectErrorStream(true)
+            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+            .start();
+    return ProgramOutput.of(process, TIMEOUT, MAX_BYTES);
   }
 
   private static Optional<String> judge(ProgramOutput said) {

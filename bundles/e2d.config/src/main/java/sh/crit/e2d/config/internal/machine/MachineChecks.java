@@ -1,6 +1,5 @@
 package sh.crit.e2d.config.internal.machine;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -48,8 +47,7 @@ public record MachineChecks(
       return;
     }
     boolean adoptsEtcd = starts() && own.etcd().isPresent();
-    etcd();
-    foreignData(files);
+    etcd(files);
     quota();
     new CompanionCheck(loaded, Instant.now(), starts(), problems).check();
     if (usable) {
@@ -67,7 +65,7 @@ public record MachineChecks(
     return occasion instanceof Occasion.Start;
   }
 
-  private void etcd() {
+  private void etcd(NodeFiles files) {
     Optional<Path> binary = loaded.configuration().get(Keys.ETCD_BINARY);
     Optional<Path> untrusted = starts() ? Optional.empty() : chosenByOthers();
     if (untrusted.isPresent()) {
@@ -81,6 +79,9 @@ public record MachineChecks(
       return;
     }
     binaries.check(binary, loaded.origin(Keys.ETCD_BINARY), problems);
+    if (!starts()) {
+      new AdoptionCheck(loaded, binaries, problems).check(files);
+    }
     FlagCheck flags = new FlagCheck(loaded, binaries, problems);
     boolean affectsFlags =
         Keys.all().stream()
@@ -90,20 +91,6 @@ public record MachineChecks(
       flags.validate();
     } else {
       flags.beforeStart();
-    }
-  }
-
-  /** Only a running node can read the version of etcd's data. */
-  private void foreignData(NodeFiles files) {
-    boolean asked = occasion instanceof Occasion.Validation || occasion.sets(Keys.ETCD_BINARY);
-    boolean foreign =
-        Files.exists(files.member().resolve("wal")) && Files.notExists(files.etcdLaunch());
-    if (asked && foreign) {
-      problems.warn(
-          loaded.origin(Keys.ETCD_BINARY),
-          "is not compared with the data in "
-              + files.member()
-              + ", which e2d has never run; if the minor versions differ, the node waits without etcd, and e2d status says what to do");
     }
   }
 

@@ -7,9 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.bbolt.BoltBucket;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
 
 /** Reads how often users and roles were changed, from a database that etcd is writing to. */
 public final class AuthReader {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
 
 /** Puts a rewritten copy of a member's database in its place. */

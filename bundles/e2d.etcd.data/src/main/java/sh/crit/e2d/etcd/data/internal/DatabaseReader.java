@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.BoltBucket;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
 public final class DatabaseReader {
@@ -39,22 +40,6 @@ public final class DatabaseReader {
     }
     try (BoltFile file = BoltFile.open(path)) {
       return new DatabaseReader(path).read(file.root());
-    }
-  }
-
-  /**
-   * Returns the version of the cluster that a database is from, which is that of its oldest member.
-   * It is empty if the database has none or cannot be read; whoever uses it then tells why.
-   */
-  public static String clusterVersion(Path path) {
-    try (BoltFile file = BoltFile.open(path)) {
-      Optional<BoltBucket> cluster = file.root().bucket("cluster");
-      return cluster.isEmpty()
-          ? ""
-          : new String(
-              cluster.get().get("clusterVersion").orElse(new byte[0]), StandardCharsets.UTF_8);
-    } catch (IOException | CorruptDataException e) {
-      return "";
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.ListedDisk;

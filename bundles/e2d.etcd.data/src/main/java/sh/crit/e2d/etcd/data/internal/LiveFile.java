@@ -2,7 +2,8 @@ package sh.crit.e2d.etcd.data.internal;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /**
  * Reads a database that etcd is writing to. It takes no lock: it reads in batches of less than a

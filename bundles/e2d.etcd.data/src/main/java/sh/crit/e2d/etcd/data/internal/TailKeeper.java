@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.HardState;
 import sh.crit.e2d.etcd.data.internal.wal.LogEnd;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;

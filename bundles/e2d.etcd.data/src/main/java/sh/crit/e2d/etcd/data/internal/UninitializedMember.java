@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;

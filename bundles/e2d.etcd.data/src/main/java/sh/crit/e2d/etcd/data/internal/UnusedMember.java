@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.data.internal;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSummary;

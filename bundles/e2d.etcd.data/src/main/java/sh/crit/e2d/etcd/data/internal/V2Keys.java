@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;

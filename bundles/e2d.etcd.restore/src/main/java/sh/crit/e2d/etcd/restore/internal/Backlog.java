@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.common.bbolt.BoltBucket;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.AuthReader;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseMetadata;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.etcd.data.internal.LiveFile;
 import sh.crit.e2d.etcd.data.internal.MemberFiles;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
@@ -80,7 +81,7 @@ public final class Backlog {
             index,
             database.revision(),
             AuthReader.version(path),
-            DatabaseReader.clusterVersion(path),
+            ClusterVersion.of(path),
             Files.getLastModifiedTime(path).toInstant());
     return Optional.of(new Backlog(path, applied, committed(database, log)));
   }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /** A database file with etcd's hash after it, which is withheld if etcd writes to the file. */

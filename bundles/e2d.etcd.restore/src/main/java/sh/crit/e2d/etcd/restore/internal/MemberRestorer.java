@@ -12,16 +12,16 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.BucketEraser;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.etcd.data.internal.IndexRaiser;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
-import sh.crit.e2d.etcd.data.internal.bbolt.BucketEraser;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.PeerNames;
@@ -90,7 +90,7 @@ final class MemberRestorer {
   }
 
   private void make(Order order, Path into) throws E2dException, IOException, InterruptedException {
-    String dataVersion = DatabaseReader.clusterVersion(order.database());
+    String dataVersion = ClusterVersion.of(order.database());
     EtcdBinary binary = etcd.locate(dataVersion);
     RestoreTool tool = RestoreTool.beside(binary);
     if (FileTree.exists(into)) {

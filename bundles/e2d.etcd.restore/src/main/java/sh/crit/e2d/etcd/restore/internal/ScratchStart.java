@@ -11,8 +11,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
@@ -55,7 +55,7 @@ final class ScratchStart {
    */
   void serve(Path database, boolean hashed, Pace pace, ScratchHandle scratch)
       throws E2dException, IOException, InterruptedException {
-    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    EtcdBinary binary = etcd.locate(ClusterVersion.of(database));
     if (binary.version().atLeast(3, 6)) {
       binary.mustRun("the backup", StorageVersion.of(database));
     }
@@ -137,7 +137,7 @@ final class ScratchStart {
   /** Unless keys change, etcd 3.4 writes how far it has come only when it makes a snapshot. */
   private List<String> applyingCommand(Path database, Path directory)
       throws E2dException, IOException, InterruptedException {
-    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    EtcdBinary binary = etcd.locate(ClusterVersion.of(database));
     List<String> command = command(binary, Pace.USUAL, directory);
     if (!binary.version().atLeast(3, 5)) {
       command.add("--snapshot-count=1");

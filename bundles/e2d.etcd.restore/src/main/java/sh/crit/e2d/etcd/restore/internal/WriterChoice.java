@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
@@ -24,7 +24,7 @@ record WriterChoice(BinaryLocator etcd, FreeSpace space) {
   Optional<DirectWriter> open(
       Path database, Path directory, long quota, boolean gentle, DoubleConsumer progress)
       throws E2dException {
-    EtcdBinary binary = etcd.locate(DatabaseReader.clusterVersion(database));
+    EtcdBinary binary = etcd.locate(ClusterVersion.of(database));
     // Throws if etcd's tool is missing.
     RestoreTool.beside(binary);
     Optional<DirectWriter> writer =

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.bbolt.BoltWriter;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltWriter;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 
 /** Which databases the writer gets, and which are left to a scratch etcd. */

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
 import sh.crit.e2d.etcd.internal.program.EtcdSelector;
@@ -105,7 +105,7 @@ final class Adoption {
     }
     AdoptionPlan plan =
         new AdoptionPlan(
-            DatabaseReader.clusterVersion(files.database()),
+            ClusterVersion.of(files.database()),
             selector.nextOnData().version().text(),
             files.database().toFile().length(),
             settings.flags());

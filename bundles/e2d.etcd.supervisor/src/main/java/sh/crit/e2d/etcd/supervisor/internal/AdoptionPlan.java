@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.supervisor.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.WaitingState;
@@ -21,19 +22,13 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
 
   private static final long GIB = 1L << 30;
 
-  /** Every etcd stores this cluster version until all founding members have been reached. */
-  private static final String UNDECIDED = "3.0.0";
-
   boolean upgrades() {
-    return !dataVersion.equals(UNDECIDED) && Lineage.isLaterLine(etcdVersion, dataVersion);
+    return !dataVersion.equals(ClusterVersion.UNDECIDED)
+        && Lineage.isLaterLine(etcdVersion, dataVersion);
   }
 
   boolean skipsVersion() {
-    return upgrades() && minor(etcdVersion) - minor(dataVersion) != 1;
-  }
-
-  private static int minor(String version) {
-    return Integer.parseInt(version.split("\\.", -1)[1]);
+    return upgrades() && !Lineage.isNextLine(etcdVersion, dataVersion);
   }
 
   boolean exceedsQuota() {

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.etcd.internal.program.KeptVersion;
 
 /**
@@ -56,10 +56,7 @@ record DataOrigin(NodeFiles files) {
       return Files.notExists(marker())
           && placed.compareTo(Files.getLastModifiedTime(files.logs().resolve("etcd.log"))) > 0
           && new AdoptionPlan(
-                  DatabaseReader.clusterVersion(files.database()),
-                  KeptVersion.ofLastStart(files),
-                  0,
-                  List.of())
+                  ClusterVersion.of(files.database()), KeptVersion.ofLastStart(files), 0, List.of())
               .upgrades();
     } catch (IOException e) {
       return false;

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;

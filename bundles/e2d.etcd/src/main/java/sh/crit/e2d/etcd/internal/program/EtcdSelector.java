@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileIdentity;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
 import sh.crit.e2d.spi.etcd.Lineage;
 
 /**
@@ -140,7 +140,7 @@ public final class EtcdSelector {
    */
   public EtcdBinary nextOnData() throws E2dException {
     EtcdBinary next = next();
-    String data = DatabaseReader.clusterVersion(files.database());
+    String data = ClusterVersion.of(files.database());
     if (Lineage.isLaterLine(data, next.version().text())) {
       // The record of the last start may be that of other data.
       return configured.forData("the data in " + files.member(), data);

@@ -7,10 +7,10 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.BucketEraser;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
-import sh.crit.e2d.etcd.data.internal.bbolt.BucketEraser;
 import sh.crit.e2d.spi.etcd.Lineage;
 
 /**
@@ -35,7 +35,7 @@ public final class KeptVersion {
 
   /** Notes a version beside data that no etcd has started on, unless the data has reached it. */
   public static void write(NodeFiles data, String version) throws E2dException {
-    String own = DatabaseReader.clusterVersion(data.database());
+    String own = ClusterVersion.of(data.database());
     if (version.isEmpty() || !(own.isEmpty() || Lineage.isLaterLine(version, own))) {
       return;
     }
@@ -58,7 +58,7 @@ public final class KeptVersion {
 
   /** Returns the version of the data, or the noted one if that is later. */
   static String orOwn(NodeFiles data) {
-    String own = DatabaseReader.clusterVersion(data.database());
+    String own = ClusterVersion.of(data.database());
     try {
       String noted = Files.readString(file(data)).strip();
       return Lineage.isLaterLine(own, noted) ? own : noted;

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.bbolt.BoltWriter;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.process.SearchPath;
-import sh.crit.e2d.etcd.data.internal.DatabaseReader;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltWriter;
 
 /** Which of the etcds that come with e2d a node starts. */
 class EtcdSelectorTest {
@@ -147,7 +147,7 @@ class EtcdSelectorTest {
     data(backup);
     KeptVersion.write(files, ran);
     assertEquals(selected, selector.nextOnData().version().text());
-    assertEquals(recorded, DatabaseReader.clusterVersion(files.database()));
+    assertEquals(recorded, ClusterVersion.of(files.database()));
   }
 
   private void configureTheOlder() {

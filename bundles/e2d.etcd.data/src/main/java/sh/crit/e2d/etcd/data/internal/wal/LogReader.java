@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.data.internal.wal;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /** Reads a whole log. It needs memory for one record and for the entries that are kept. */
 public final class LogReader {

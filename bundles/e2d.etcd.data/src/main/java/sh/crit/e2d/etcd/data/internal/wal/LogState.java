@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /** The state of a log after the records that were read so far. */
 final class LogState {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /** Logs that the test builds: framing, checksums, segments, and torn or damaged records. */
 class LogReaderTest {

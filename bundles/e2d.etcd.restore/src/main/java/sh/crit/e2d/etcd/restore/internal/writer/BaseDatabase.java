@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.BoltBucket;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.BucketWriter;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
-import sh.crit.e2d.etcd.data.internal.bbolt.BucketWriter;
 
 /**
  * The database of the backup. Whatever in it is not of etcd 3.7 or earlier is a {@link

@@ -3,10 +3,10 @@ package sh.crit.e2d.etcd.restore.internal.writer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
+import sh.crit.e2d.common.bbolt.BoltEditor;
+import sh.crit.e2d.common.bbolt.BoltFile;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.DatabaseReader;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltEditor;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
 
 /**
  * Raises the revision of a database as etcdutl does from 3.5.10 on, for every version of etcd: it

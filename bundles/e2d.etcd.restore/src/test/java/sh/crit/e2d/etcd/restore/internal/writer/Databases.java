@@ -9,10 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.bbolt.BoltBucket;
+import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltBucket;
-import sh.crit.e2d.etcd.data.internal.bbolt.BoltFile;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

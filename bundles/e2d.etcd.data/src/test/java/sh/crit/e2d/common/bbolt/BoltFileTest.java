@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +16,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 import sh.crit.e2d.testkit.etcd.BoltBuilder;
 
 /** Reads intact and damaged databases that the test builds. */

@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /** A sorted map from bytes to bytes or to a nested bucket; valid while its file is open. */
 public final class BoltBucket {

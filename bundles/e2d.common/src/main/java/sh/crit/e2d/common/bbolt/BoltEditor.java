@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /**
  * Puts a single key into a database that nobody has open, in a time that does not depend on its

@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

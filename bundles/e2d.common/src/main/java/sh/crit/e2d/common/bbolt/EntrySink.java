@@ -1,7 +1,6 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /** Receives the entries of a bucket in the order of their keys. */
 public interface EntrySink {

@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /**
  * A bbolt database opened for reading. Nothing is mapped, and only the last block is cached. So a

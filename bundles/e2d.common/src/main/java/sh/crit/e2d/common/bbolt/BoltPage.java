@@ -1,9 +1,8 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /**
  * A branch or leaf page with its overflow, or the page that a small bucket has inside its value. A

@@ -1,4 +1,4 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,10 @@
-package sh.crit.e2d.etcd.data.internal.bbolt;
+package sh.crit.e2d.common.bbolt;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import sh.crit.e2d.etcd.data.internal.CorruptDataException;
 
 /**
  * Writes a new bbolt database from front to back. It has no free pages, and no bucket is inline;
