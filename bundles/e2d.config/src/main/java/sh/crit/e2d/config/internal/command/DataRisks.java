@@ -1,10 +1,12 @@
 package sh.crit.e2d.config.internal.command;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -117,9 +119,15 @@ record DataRisks(Configuration before, Configuration after) {
 
   private Optional<String> dataDir() {
     return when(
-        !before.dataDir().equals(after.dataDir()) && !after.isCompanion(),
+        !before.dataDir().equals(after.dataDir())
+            && !after.isCompanion()
+            && (holdsData(before) || !holdsData(after)),
         "e2d does not move data. Before the next start or update, stop the node and move any data from %s to %s."
             .formatted(before.dataDir(), after.dataDir()));
+  }
+
+  private static boolean holdsData(Configuration of) {
+    return Files.exists(new NodeFiles(of.dataDir()).member());
   }
 
   private boolean keepsStore() {

@@ -15,14 +15,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 
 /** Checks that addresses belong to this machine and are free. */
 public final class AddressCheck {
   private static final int LAST_PRIVILEGED_PORT = 1023;
+  private static final String DATA_DIR = "--data-dir=";
 
   private final HostAddresses hosts;
   private final Problems problems;
@@ -120,14 +123,34 @@ public final class AddressCheck {
             shown + " needs a privileged user; choose a port above " + LAST_PRIVILEGED_PORT);
       } else if (!ListeningSockets.heldOnlyBy(own.get().toList(), address)) {
         problems.error(
-            ErrorCode.ADDRESS_IN_USE,
-            origin,
-            shown + " is in use by another process; stop that process, or choose another port");
+            ErrorCode.ADDRESS_IN_USE, origin, shown + " is in use by " + holder(address));
       }
     } catch (IOException e) {
       problems.error(
           origin, shown + " cannot be used, " + e.getMessage() + "; choose another address");
     }
+  }
+
+  /** Describes the process that holds an address, and the remedy. */
+  private static String holder(InetSocketAddress address) {
+    return ProcessHandle.allProcesses()
+        .flatMap(
+            process ->
+                dataDir(process)
+                    .filter(any -> ListeningSockets.heldOnlyBy(List.of(process), address)))
+        .findFirst()
+        .map(
+            dir ->
+                "another process, the etcd of "
+                    + MessageText.printable(dir)
+                    + "; if dataDir has changed, set it back, or else stop that process or choose another port")
+        .orElse("another process; stop that process, or choose another port");
+  }
+
+  private static Stream<String> dataDir(ProcessHandle process) {
+    return ProcessInfo.of(process).commandLine().stream()
+        .filter(word -> word.startsWith(DATA_DIR))
+        .map(word -> word.substring(DATA_DIR.length()));
   }
 
   private static boolean denied(BindException e) {
