@@ -239,6 +239,7 @@ final class EtcdPrograms implements EtcdProgram {
 
   /** Publishes the flags of a process that was started or adopted. */
   void runs(long pid) {
+    launch.of(pid).ifPresent(was -> choice.runs(pid, was.binary()));
     RunningFlags.begin(
         settings.files(),
         launch.of(pid).map(LaunchRecord::additionalFlags).orElse(settings.flags()));

@@ -144,6 +144,8 @@ class RefusedFlagsTest {
     }
     assertTrue(serve(Mode.RESTART).contains(GOOD));
     assertWarns("address already in use");
+    // A new supervisor, as after an update, does not try the flags again.
+    configure("--listen-metrics-urls=http://127.0.0.1:" + port);
     assertEquals(Difference.NONE, etcd.program().difference());
   }
 

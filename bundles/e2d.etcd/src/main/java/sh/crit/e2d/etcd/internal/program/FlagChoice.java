@@ -1,16 +1,25 @@
 package sh.crit.e2d.etcd.internal.program;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.EtcdExit.Reason;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.spi.etcd.Lineage;
 
@@ -23,6 +32,8 @@ import sh.crit.e2d.spi.etcd.Lineage;
  * restore meets it anyway.
  */
 public final class FlagChoice {
+  private static final Logger LOGGER = LoggerFactory.getLogger(FlagChoice.class);
+
   /** The ends that a flag can cause. */
   private static final Set<Reason> SUSPICIOUS =
       Set.of(Reason.BAD_FLAGS, Reason.PORT_TAKEN, Reason.PERMISSION, Reason.CRASHED);
@@ -131,7 +142,7 @@ public final class FlagChoice {
             refused
                 + "; "
                 + consequence
-                + "; correct etcd.flags, or remove the cause and restart e2d"));
+                + "; correct etcd.flags, or remove the cause and restart the node"));
   }
 
   private List<String> lastWorking() {
@@ -158,6 +169,33 @@ public final class FlagChoice {
   public void endedEarly(EtcdExit exit) {
     if (SUSPICIOUS.contains(exit.reason())) {
       LaunchRecord.last(settings.files().etcdLaunch()).ifPresent(was -> blame(was, exit));
+    }
+  }
+
+  /**
+   * Keeps a failure of the configured flags for as long as the etcd runs that was started without
+   * them. Otherwise each update of e2d would restart that etcd to try them again.
+   */
+  public void runs(long pid, EtcdBinary binary) {
+    Path file = settings.files().home().resolve("etcd.refused");
+    String subject =
+        LaunchRecord.process(pid)
+            + " "
+            + Sha256.of(settings.flags().toString().getBytes(UTF_8))
+            + "\n";
+    try {
+      String saved = Files.exists(file) ? Files.readString(file) : "";
+      String failure = failures.get(binary);
+      if (failure != null) {
+        DurableFile.replaceUnsynced(file, subject + failure);
+      } else if (saved.startsWith(subject)) {
+        failures.put(binary, saved.substring(subject.length()));
+        verdicts.remove(binary);
+      } else {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      LOGGER.warn("cannot use {}: {}", file, FileErrors.reason(e));
     }
   }
 

@@ -113,7 +113,7 @@ public record LaunchRecord(
   }
 
   /** Process IDs are reused; an ID together with its start time is not. */
-  private static String process(long pid) {
+  static String process(long pid) {
     return ProcessRecord.of(pid).map(record -> pid + " " + record.started()).orElse("");
   }
 
