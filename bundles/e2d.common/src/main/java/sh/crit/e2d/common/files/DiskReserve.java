@@ -92,7 +92,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   public long balance(long held) {
     Path place = existing(directory);
     long free = space.at(place);
-    return free - kept(place.toFile().getTotalSpace(), free + held);
+    return free - kept(space.total(place), free + held);
   }
 
   /** The bytes that stay free on a disk, of which others leave so much room. */
@@ -117,7 +117,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   public boolean copyWouldEvict() {
     Path place = existing(directory);
     long free = space.at(place);
-    long threshold = thresholdBelow(place.toFile().getTotalSpace(), free);
+    long threshold = thresholdBelow(space.total(place), free);
     return threshold > 0 && free - database < threshold;
   }
 
@@ -125,7 +125,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   public void require(long bytes, long held) throws ReservedException {
     Path place = existing(directory);
     long free = space.at(place);
-    long kept = kept(place.toFile().getTotalSpace(), free + held);
+    long kept = kept(space.total(place), free + held);
     if (free - kept < bytes) {
       throw new ReservedException(
           "%s more are needed and %s are free, but %s are kept for etcd, which leaves %s too little"

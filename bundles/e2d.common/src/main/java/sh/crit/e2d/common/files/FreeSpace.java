@@ -19,6 +19,16 @@ public interface FreeSpace {
    */
   long at(Path path);
 
+  /** The size of the file system in bytes, or 0 if the system does not report it. */
+  default long total(Path path) {
+    return path.toFile().getTotalSpace();
+  }
+
+  /** Whether a running kubelet evicts pods when this file system fills up. */
+  default boolean hasKubelet(Path path) {
+    return true;
+  }
+
   /**
    * Does not use a FileStore, which looks for the mount point. A container may hide that, while the
    * system answers for any path.

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.store;
 
-import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +19,18 @@ public final class LocalDisks {
 
   private final BackupSettings settings;
   private final OwnMember member;
+  private final Disks disks;
   private volatile long database;
   private volatile StoreFolder own;
 
   public LocalDisks(BackupSettings settings, OwnMember member) {
+    this(settings, member, Disks.SYSTEM);
+  }
+
+  public LocalDisks(BackupSettings settings, OwnMember member, Disks disks) {
     this.settings = settings;
     this.member = member;
+    this.disks = disks;
   }
 
   /** The size of the member's database, as far as it is known without asking. */
@@ -46,31 +51,20 @@ public final class LocalDisks {
 
   /**
    * Whether an etcd may need this machine's disks now. A command that runs without a node has no
-   * member to ask, and a pod does not see the processes of its machine.
+   * member to ask.
    */
   public boolean mayServe() {
-    return System.getenv("KUBERNETES_SERVICE_HOST") != null
-        || ProcessHandle.allProcesses().anyMatch(LocalDisks::isEtcd)
-        || askMember();
-  }
-
-  private static boolean isEtcd(ProcessHandle process) {
-    try {
-      return Files.readString(Path.of("/proc/" + process.pid() + "/comm"))
-          .strip()
-          .matches("etcd|k3s-server");
-    } catch (IOException e) {
-      // It has ended.
-      return false;
-    }
+    return disks.mayRunEtcd() || askMember();
   }
 
   /** Empty for a disk that neither etcd nor a kubelet needs. */
   public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
     Path log = settings.database().resolveSibling("../wal").normalize();
     boolean known = !settings.companion() || Files.exists(log);
-    return DiskReserve.of(directory, databaseBytes)
-        .unlessApart(known ? List.of(settings.database(), log) : List.of());
+    List<Path> ofEtcd = known ? List.of(settings.database(), log) : List.of();
+    return disks.isEtcds(directory, ofEtcd)
+        ? Optional.of(new DiskReserve(directory, disks, databaseBytes, false))
+        : Optional.empty();
   }
 
   /** Makes a store leave the reserve if it is a directory. */
@@ -80,12 +74,12 @@ public final class LocalDisks {
     }
     Path newest = Path.of(URI.create(store.url(store.newest())));
     boolean isOwn = url.equals(settings.url());
-    return new ReservedStore(store, isOwn ? ownAt(newest) : new StoreFolder(newest, this));
+    return new ReservedStore(store, isOwn ? ownAt(newest) : new StoreFolder(newest, this, disks));
   }
 
   private synchronized StoreFolder ownAt(Path newest) {
     if (own == null) {
-      own = new StoreFolder(newest, this);
+      own = new StoreFolder(newest, this, disks);
     }
     return own;
   }

@@ -82,7 +82,7 @@ record ReservedStore(Store store, StoreFolder folder) implements Store {
 
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
-    long bytes = folder.path().resolve(from).toFile().length();
+    long bytes = folder.sizeOf(from);
     if (folder.reserve().filter(disk -> disk.balance(folder.held()) < bytes).isPresent()) {
       ReservedException refusal = new ReservedException(REFUSAL);
       throw Failures.ofStore("snapshot.store", url(to), "cannot be written", refusal);

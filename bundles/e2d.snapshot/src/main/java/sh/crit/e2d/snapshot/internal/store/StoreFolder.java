@@ -1,13 +1,10 @@
 package sh.crit.e2d.snapshot.internal.store;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sh.crit.e2d.common.files.DiskReserve;
-import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /** What a store in a directory takes of its disk, and what it may still take. Any thread. */
@@ -16,7 +13,8 @@ public final class StoreFolder {
   private static final long FRESH = Duration.ofSeconds(5).toNanos();
 
   private final Path newest;
-  private final LocalDisks disks;
+  private final LocalDisks local;
+  private final Disks disks;
   private final AtomicBoolean refused = new AtomicBoolean();
   private volatile Optional<Size> size = Optional.empty();
   private volatile long expected;
@@ -25,8 +23,9 @@ public final class StoreFolder {
 
   private record Size(long bytes, long nanos) {}
 
-  StoreFolder(Path newest, LocalDisks disks) {
+  StoreFolder(Path newest, LocalDisks local, Disks disks) {
     this.newest = newest;
+    this.local = local;
     this.disks = disks;
   }
 
@@ -36,7 +35,7 @@ public final class StoreFolder {
 
   /** The folder of the history may be a link to another disk. */
   public Optional<DiskReserve> reserve() {
-    return disks.reserve(newest.resolveSibling(names().folder()), disks.database());
+    return local.reserve(newest.resolveSibling(names().folder()), local.database());
   }
 
   BackupObjectNames names() {
@@ -45,7 +44,7 @@ public final class StoreFolder {
 
   /** The size of all backups and changes. */
   public long held() {
-    long now = System.nanoTime();
+    long now = disks.nanoTime();
     Size known =
         size.filter(last -> now - last.nanos() < FRESH).orElseGet(() -> new Size(measure(), now));
     size = Optional.of(known);
@@ -53,13 +52,12 @@ public final class StoreFolder {
   }
 
   private long measure() {
-    try {
-      return FileTree.size(newest)
-          + FileTree.size(newest.resolveSibling(names().folder() + "."))
-          + FileTree.size(newest.resolveSibling(names().changes() + "."));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return disks.size(newest) + sizeOf(names().folder()) + sizeOf(names().changes());
+  }
+
+  /** The size of an object, or of a folder of objects. */
+  long sizeOf(String name) {
+    return disks.size(newest.resolveSibling(name));
   }
 
   /** Has the store measured anew, after much was added or deleted. */
@@ -86,7 +84,7 @@ public final class StoreFolder {
    * has little more than its newest backup and the copy of that would gain nothing by it.
    */
   long leftByChanges() {
-    long surplus = held() - newest.toFile().length() - nextBackup();
+    long surplus = held() - disks.size(newest) - nextBackup();
     return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
   }
 
