@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
@@ -25,7 +26,8 @@ public record NodeParts(
     SnapshotCipher cipher,
     BooleanSupplier leads,
     Supplier<String> name,
-    Supplier<String> source) {
+    Supplier<String> source,
+    Disks disks) {
 
   /** The parts of a node that runs its etcd. */
   public NodeParts(
@@ -37,6 +39,6 @@ public record NodeParts(
       SnapshotCipher cipher,
       BooleanSupplier leads,
       Supplier<String> name) {
-    this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "");
+    this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "", Disks.SYSTEM);
   }
 }

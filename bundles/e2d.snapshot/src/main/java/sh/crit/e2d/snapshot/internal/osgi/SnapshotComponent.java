@@ -28,6 +28,7 @@ import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.discovery.PlatformCheck;
@@ -88,7 +89,8 @@ public final class SnapshotComponent {
                 cipher,
                 this::leads,
                 this::name,
-                this::source),
+                this::source,
+                Disks.SYSTEM),
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());

@@ -133,7 +133,7 @@ public final class BackupNode {
 
     traffic = new ClusterTraffic(settings, parts.name(), timing);
     member = member(parts);
-    LocalDisks disks = new LocalDisks(settings, member);
+    LocalDisks disks = new LocalDisks(settings, member, parts.disks());
     Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
     KnownStore known = KnownStore.of(settings.url(), stores, settings, timing);
     ChunkStore chunks =

@@ -21,6 +21,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.owner.Claimant;
 import sh.crit.e2d.spi.owner.Party;
@@ -136,7 +137,8 @@ public final class Bench {
             SampleSnapshots.CIPHER,
             () -> leads,
             () -> name,
-            () -> FakeEtcd.ENDPOINT),
+            () -> FakeEtcd.ENDPOINT,
+            Disks.SYSTEM),
         2,
         timing,
         new Random(seed++));
