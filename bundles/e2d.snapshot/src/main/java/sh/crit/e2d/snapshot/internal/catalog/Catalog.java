@@ -70,7 +70,7 @@ public final class Catalog implements AutoCloseable {
 
   /** Notes that the cluster lacks some of what this backup and its changes hold of it. */
   public void leave(Entry backup) {
-    if (!backup.origin().timeline().beside()) {
+    if (!backup.origin().timeline().diverged()) {
       cache.leave(backup.origin().timeline().number());
     }
   }
@@ -213,8 +213,8 @@ public final class Catalog implements AutoCloseable {
    * @throws E2dException NOT_FOUND
    */
   public Entry find(Listing listing, String id) throws E2dException {
-    if (id.isEmpty() && listing.newest().isPresent()) {
-      return listing.newest().get();
+    if (id.isEmpty() && listing.best().isPresent()) {
+      return listing.best().get();
     }
     if (!id.isEmpty() && !BackupObjectNames.isForeign(id)) {
       return listing.entry(id).orElseThrow(() -> missing(id));

@@ -364,6 +364,6 @@ public record Entry(
   public boolean sameTimelineNumber(Entry other) {
     return sameCluster(other)
         && origin.timeline().number() == other.origin.timeline().number()
-        && origin.timeline().beside() == other.origin.timeline().beside();
+        && origin.timeline().diverged() == other.origin.timeline().diverged();
   }
 }

@@ -33,7 +33,7 @@ public record Listing(
 
   /** Orders the preferred backup last. */
   private static final Comparator<Entry> BY_PROGRESS =
-      Comparator.comparing((Entry e) -> !e.origin().timeline().beside())
+      Comparator.comparing((Entry e) -> !e.origin().timeline().diverged())
           .thenComparing(e -> !e.isContradicted())
           .thenComparing(e -> e.problem().isEmpty())
           .thenComparing(e -> e.origin().timeline().number())
@@ -61,15 +61,15 @@ public record Listing(
    * damage may only have been a read error.
    */
   public List<Entry> bestFirst() {
-    boolean beside = newest().filter(e -> e.origin().timeline().beside()).isPresent();
+    boolean diverged = best().filter(e -> e.origin().timeline().diverged()).isPresent();
     return entries.stream()
-        .filter(e -> e.origin().timeline().beside() == beside)
+        .filter(e -> e.origin().timeline().diverged() == diverged)
         .sorted(BY_PROGRESS.reversed())
         .toList();
   }
 
   /** Returns the backup that a restore uses. */
-  public Optional<Entry> newest() {
+  public Optional<Entry> best() {
     return entries.stream().max(BY_PROGRESS);
   }
 
@@ -79,7 +79,7 @@ public record Listing(
    * lost in the middle of an upgrade returns in the version of the member that was backed up last.
    */
   public Optional<Entry> lastOfRunningEtcd() {
-    return newest()
+    return best()
         .flatMap(
             newest ->
                 entries.stream()
@@ -94,23 +94,23 @@ public record Listing(
   }
 
   /** Returns the best backup of the highest timeline, unless another program has made it. */
-  public Optional<Entry> current() {
+  public Optional<Entry> head() {
     return entries.stream()
-        .filter(e -> !e.origin().timeline().beside())
+        .filter(e -> !e.origin().timeline().diverged())
         .max(BY_TIMELINE)
         .filter(e -> e.origin().clusterId() != 0);
   }
 
   /** Returns whose history restores use, with the clusters from which that one was restored. */
   public Optional<OwnerRecord.History> history() {
-    return current()
+    return head()
         .map(Entry::origin)
         .map(
             head -> {
               Set<Long> ancestors = new LinkedHashSet<>();
               long former = head.timeline().follows();
               while (former != 0 && former != head.clusterId() && ancestors.add(former)) {
-                former = newestOf(former).map(e -> e.origin().timeline().follows()).orElse(0L);
+                former = headOf(former).map(e -> e.origin().timeline().follows()).orElse(0L);
               }
               return new OwnerRecord.History(
                   head.party(),
@@ -120,15 +120,15 @@ public record Listing(
   }
 
   /** Returns the newest backup of a cluster that has the ID of that history, but has left it. */
-  public Optional<Entry> newestApart() {
-    return current()
+  public Optional<Entry> divergedHead() {
+    return head()
         .flatMap(
             head ->
                 entries.stream()
                     .filter(
                         e ->
                             e.sameCluster(head)
-                                && e.origin().timeline().beside()
+                                && e.origin().timeline().diverged()
                                 && e.origin().timeline().number()
                                     >= head.origin().timeline().number())
                     .max(BY_TIMELINE));
@@ -137,18 +137,18 @@ public record Listing(
   /** Returns the last backup that a cluster has made while it owned the store. */
   public Optional<Entry> lastOwnedBy(long clusterId) {
     return entries.stream()
-        .filter(e -> e.origin().clusterId() == clusterId && !e.origin().timeline().beside())
+        .filter(e -> e.origin().clusterId() == clusterId && !e.origin().timeline().diverged())
         .max(BY_TIMELINE);
   }
 
   /** Whether a backup was kept apart from a history with its own cluster ID. */
-  public boolean isStray(Entry backup) {
+  public boolean isDivergedFromOwnId(Entry backup) {
     Timeline own = backup.origin().timeline();
-    return own.beside()
+    return own.diverged()
         && entries.stream()
             .filter(
                 e ->
-                    !e.origin().timeline().beside()
+                    !e.origin().timeline().diverged()
                         && e.origin().timeline().number() <= own.number())
             .max(BY_TIMELINE)
             .filter(backup::sameCluster)
@@ -156,17 +156,17 @@ public record Listing(
   }
 
   /** Returns the newest backup of a cluster, even if no restore uses it. */
-  public Optional<Entry> newestOf(long clusterId) {
-    Optional<Entry> head = current().filter(e -> e.origin().clusterId() == clusterId);
+  public Optional<Entry> headOf(long clusterId) {
+    Optional<Entry> head = head().filter(e -> e.origin().clusterId() == clusterId);
     if (head.isPresent()) {
-      return left != 0 && head.get().origin().timeline().number() == left ? newestApart() : head;
+      return left != 0 && head.get().origin().timeline().number() == left ? divergedHead() : head;
     }
     return entries.stream().filter(e -> e.origin().clusterId() == clusterId).max(BY_TIMELINE);
   }
 
   /** Returns the newest backup of a cluster if it was read back and nothing is wrong with it. */
   public Optional<Entry> verifiedOf(long clusterId) {
-    return newestOf(clusterId).filter(e -> e.verified().isPresent() && e.origin().revision() > 0);
+    return headOf(clusterId).filter(e -> e.verified().isPresent() && e.origin().revision() > 0);
   }
 
   /**
@@ -174,10 +174,10 @@ public record Listing(
    * other one has made no backup for a day.
    */
   public Optional<String> shared(Instant now) {
-    Optional<Entry> current = newest();
+    Optional<Entry> current = best();
     String others =
         entries.stream()
-            .filter(e -> e.origin().timeline().beside() && !e.time().isBefore(now.minus(SHARED)))
+            .filter(e -> e.origin().timeline().diverged() && !e.time().isBefore(now.minus(SHARED)))
             .filter(e -> !e.sameCluster(current.get()))
             .map(e -> HexId.format(e.origin().clusterId()))
             .distinct()

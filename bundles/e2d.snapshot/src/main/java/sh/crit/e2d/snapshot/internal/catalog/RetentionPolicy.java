@@ -40,7 +40,7 @@ public record RetentionPolicy(Duration all, Duration hourly, Duration daily, int
    * earlier ones may still be needed.
    */
   public List<Entry> superfluous(Listing listing, Instant now) {
-    Optional<Entry> newest = listing.newest();
+    Optional<Entry> newest = listing.best();
     // Those from a clock that was ahead are kept as recent, but take the place of no other.
     List<Entry> past =
         listing.entries().stream().filter(e -> !WrongTimes.isAhead(e.time(), now)).toList();

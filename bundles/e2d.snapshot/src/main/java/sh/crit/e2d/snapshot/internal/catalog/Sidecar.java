@@ -141,7 +141,7 @@ record Sidecar(Store store, BackupObjectNames names) {
             from.node(),
             from.authVersion() == 0 ? null : from.authVersion(),
             from.timeline().number(),
-            from.timeline().beside(),
+            from.timeline().diverged(),
             from.timeline().follows() == 0 ? null : HexId.format(from.timeline().follows()),
             false,
             report.database().bytes(),

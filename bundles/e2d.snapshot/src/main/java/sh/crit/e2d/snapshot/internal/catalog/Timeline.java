@@ -12,11 +12,11 @@ import java.util.stream.Stream;
  * contents have to be compared.
  *
  * @param number grows with each new timeline of the store
- * @param beside whether the cluster only shares the store with another; no restore uses it by
- *     itself
+ * @param diverged whether the cluster does not continue the history of the owner; no restore uses
+ *     it by itself
  * @param follows the cluster from whose backup this one was restored; 0 for none
  */
-public record Timeline(long number, boolean beside, long follows) {
+public record Timeline(long number, boolean diverged, long follows) {
   /** The highest number of backups that were written without a timeline. */
   private static final long BEFORE = 1;
 
@@ -40,7 +40,7 @@ public record Timeline(long number, boolean beside, long follows) {
   }
 
   /** Returns the timeline of a cluster that only shares the store. */
-  public Timeline asBeside() {
+  public Timeline asDiverged() {
     return new Timeline(number, true, 0);
   }
 

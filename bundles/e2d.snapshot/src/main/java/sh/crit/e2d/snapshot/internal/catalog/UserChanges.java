@@ -68,7 +68,7 @@ public final class UserChanges {
     UserChanges changes = new UserChanges(base);
     listing.entries().forEach(entry -> changes.add(entry.origin()));
     running
-        .flatMap(now -> listing.newestOf(now.clusterId()).map(e -> now.on(e.origin().timeline())))
+        .flatMap(now -> listing.headOf(now.clusterId()).map(e -> now.on(e.origin().timeline())))
         .ifPresent(changes::add);
     // These are asked for by name, because the listing may lag.
     Set<String> notes = new HashSet<>(chains);
@@ -97,7 +97,7 @@ public final class UserChanges {
 
   /** Returns the version of the users that the newest backup or its note shows; 0 if unknown. */
   public static long latest(Catalog catalog) throws E2dException {
-    Optional<Entry> newest = catalog.listing().newest();
+    Optional<Entry> newest = catalog.listing().best();
     if (newest.isEmpty()) {
       return 0;
     }
@@ -129,7 +129,7 @@ public final class UserChanges {
 
   private void add(Origin seen) {
     boolean same = seen.clusterId() == base.origin().clusterId();
-    if (same || !seen.timeline().beside()) {
+    if (same || !seen.timeline().diverged()) {
       add(same, Sighting.of(seen));
     }
   }
@@ -163,7 +163,7 @@ public final class UserChanges {
       } else if (tells && !backup.hasJumpedSince(seen)) {
         own.add(seen);
       }
-    } else if (seen.timeline() > timeline.number() && !timeline.beside()) {
+    } else if (seen.timeline() > timeline.number() && !timeline.diverged()) {
       later.add(seen);
     }
   }

@@ -45,8 +45,8 @@ public record UsersNote(
    */
   public static void beforeBackup(Catalog catalog, Listing listing, Origin now)
       throws E2dException {
-    Optional<Entry> newest = listing.newest().filter(e -> e.origin().authVersion() != 0);
-    if (newest.isEmpty() || now.timeline().beside() || now.authVersion() == 0) {
+    Optional<Entry> newest = listing.best().filter(e -> e.origin().authVersion() != 0);
+    if (newest.isEmpty() || now.timeline().diverged() || now.authVersion() == 0) {
       return;
     }
     Origin last = newest.get().origin();

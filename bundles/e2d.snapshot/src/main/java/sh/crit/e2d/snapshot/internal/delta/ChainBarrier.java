@@ -41,7 +41,7 @@ public final class ChainBarrier {
    * cannot read.
    */
   public static void inherit(Catalog catalog, Entry next) throws E2dException {
-    Optional<Entry> former = catalog.listing().newestOf(next.origin().clusterId());
+    Optional<Entry> former = catalog.listing().headOf(next.origin().clusterId());
     if (former.isPresent()
         && catalog.store().find(catalog.names().barrier(former.get().id())).isPresent()) {
       ensure(catalog, next.id());

@@ -88,7 +88,7 @@ public final class ChainTail implements Replication.Tail {
   private Optional<Changes> search(Catalog catalog, long revision) throws E2dException {
     awaited = Optional.empty();
     Listing listing = catalog.listing();
-    Entry newest = listing.newest().orElseThrow(() -> catalog.missing(""));
+    Entry newest = listing.best().orElseThrow(() -> catalog.missing(""));
     String url = catalog.url();
     if (!history(newest).equals(history)) {
       throw failure(
@@ -127,7 +127,7 @@ public final class ChainTail implements Replication.Tail {
 
   /** Returns the backups whose chains may have the changes after a revision. */
   private List<Entry> bases(Listing listing, long revision) {
-    boolean nothingElse = listing.newest().filter(Entry::isContradicted).isPresent();
+    boolean nothingElse = listing.best().filter(Entry::isContradicted).isPresent();
     return listing.bestFirst().stream()
         .filter(e -> nothingElse || !e.isContradicted())
         .filter(e -> history(e).equals(history) && e.origin().revision() <= revision)

@@ -48,7 +48,8 @@ public record ChangeRetention(Duration period, Points points) {
   private static List<Entry> anchors(Listing listing, Instant begin) {
     List<Entry> before = listing.entries().stream().filter(e -> !e.time().isAfter(begin)).toList();
     Optional<Entry> current =
-        TimedPoints.lastBefore(begin, before.stream().filter(e -> !e.origin().timeline().beside()));
+        TimedPoints.lastBefore(
+            begin, before.stream().filter(e -> !e.origin().timeline().diverged()));
     return Stream.concat(
             current.stream(), listing.entries().stream().filter(e -> e.time().isAfter(begin)))
         .flatMap(

@@ -24,7 +24,7 @@ public record Spans(Chains chains) {
    */
   public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
     WrongTimes times = new WrongTimes(listing, now);
-    Optional<Entry> newest = listing.newest();
+    Optional<Entry> newest = listing.best();
     List<Entry> backups =
         listing.entries().stream()
             .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())

@@ -129,14 +129,17 @@ public final class TimedPoints {
   /** Returns the state at a time: the last backup before it, and the changes up to then. */
   private Point at(Instant time, OptionalLong running) throws E2dException {
     Optional<Entry> newest =
-        (running.isPresent() ? listing.newestOf(running.getAsLong()) : Optional.<Entry>empty())
-            .or(listing::newest);
+        (running.isPresent() ? listing.headOf(running.getAsLong()) : Optional.<Entry>empty())
+            .or(listing::best);
     Entry base =
         lastBefore(
                 time,
                 listing.entries().stream()
                     .filter(e -> newest.get().equals(e) || e.sameCluster(newest.get()))
-                    .filter(e -> newest.get().origin().timeline().beside() || !listing.isStray(e))
+                    .filter(
+                        e ->
+                            newest.get().origin().timeline().diverged()
+                                || !listing.isDivergedFromOwnId(e))
                     .filter(e -> !times.isBehind(e)))
             .orElseThrow(() -> Points.missing(time.toString(), noneBefore(newest, time)));
     return at(base, time);
@@ -171,7 +174,7 @@ public final class TimedPoints {
     }
     String id = other.get().id();
     String former = HexId.format(other.get().origin().clusterId());
-    return ("no backup of cluster %s was made before %s. Backup %s of cluster %s was, at %s; to"
+    return ("no backup of cluster %s was made before %s. BackupEncoder %s of cluster %s was, at %s; to"
             + " go back to that cluster, add that backup to your command: --at %s %s")
         .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
   }

@@ -131,18 +131,18 @@ public record Copier(
    * restores must not use the copy.
    */
   private static Entry placed(Listing from, Listing there, Entry entry) {
-    Optional<Entry> newest = there.newest();
+    Optional<Entry> newest = there.best();
     if (newest.isEmpty()) {
       return entry;
     }
     Timeline current = newest.get().origin().timeline();
     if (from.entries().stream().noneMatch(newest.get()::sameCluster)) {
-      return entry.on(current.asBeside());
+      return entry.on(current.asDiverged());
     }
     Timeline own = entry.origin().timeline();
-    boolean behind = !own.beside() && own.number() < current.number();
+    boolean behind = !own.diverged() && own.number() < current.number();
     boolean later =
-        from.newest().filter(entry::sameTimeline).isPresent()
+        from.best().filter(entry::sameTimeline).isPresent()
             && (!entry.sameCluster(newest.get())
                 || entry.origin().revision() >= newest.get().origin().revision());
     if (!behind || !later) {
@@ -177,7 +177,7 @@ public record Copier(
   private static void publish(Catalog there, Entry copied, Consumer<String> progress)
       throws E2dException {
     Listing now = there.listing();
-    boolean newest = now.newest().filter(e -> e.id().equals(copied.id())).isPresent();
+    boolean newest = now.best().filter(e -> e.id().equals(copied.id())).isPresent();
     if (newest && there.foreign(now).isEmpty()) {
       if (!there.isPublished(now, copied)) {
         there.publish(now, copied);

@@ -84,7 +84,7 @@ record ExportChoice(
   private Optional<Long> clusterAt(Instant time) {
     return history()
         .filter(e -> !e.time().isAfter(time))
-        .sorted(Comparator.comparing(e -> listing.current().filter(e::sameCluster).isEmpty()))
+        .sorted(Comparator.comparing(e -> listing.head().filter(e::sameCluster).isEmpty()))
         .findFirst()
         .map(e -> e.origin().clusterId());
   }

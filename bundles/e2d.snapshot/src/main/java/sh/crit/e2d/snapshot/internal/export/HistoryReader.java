@@ -56,7 +56,7 @@ public final class HistoryReader implements StoredHistory {
     long timeout =
         interval.isZero() ? 0 : Math.min(MAX_WAIT.toNanos(), interval.plus(UPLOAD).toNanos());
     while (true) {
-      Opened opened = open(own.open(), listing -> listing.newestOf(clusterId), compacted);
+      Opened opened = open(own.open(), listing -> listing.headOf(clusterId), compacted);
       if (opened.backups.isEmpty()
           || opened.reaches(compacted)
           || System.nanoTime() - begun >= timeout) {
@@ -85,7 +85,7 @@ public final class HistoryReader implements StoredHistory {
   @Override
   public Reading followed(String url) throws E2dException {
     return open(
-        new Catalog(own.stores().open(url), new CatalogCache()), Listing::newest, Long.MAX_VALUE);
+        new Catalog(own.stores().open(url), new CatalogCache()), Listing::best, Long.MAX_VALUE);
   }
 
   private Opened open(Catalog catalog, Function<Listing, Optional<Entry>> newest, long compacted)

@@ -49,7 +49,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     if (record.isEmpty()) {
       return new Basis(state.revision(), asOf, KnownLeases.NONE, 0);
     }
-    long current = listing.newest().orElse(backup).origin().clusterId();
+    long current = listing.best().orElse(backup).origin().clusterId();
     Optional<LeaseRecord> successor =
         current == backup.origin().clusterId() ? Optional.empty() : records.read(store, current);
     return new LeaseFates(

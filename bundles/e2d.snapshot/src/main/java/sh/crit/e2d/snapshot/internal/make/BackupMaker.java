@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
@@ -30,7 +31,7 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
-import sh.crit.e2d.snapshot.internal.pipeline.Backup;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -85,7 +86,7 @@ public final class BackupMaker {
     this.member = majority.member();
     this.majority = majority;
     this.points = points;
-    this.writer = new BackupWriter(settings, new Backup(cipher, cores));
+    this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
     this.otherHistory = new OtherHistory(settings, member, points, clock);
@@ -138,7 +139,7 @@ public final class BackupMaker {
     EtcdCluster.MemberStatus source = member.status();
     majority.requireUncontradicted(source.memberId());
 
-    if (catalog.left() != 0 && before.newestApart().isEmpty() && majority.findsDifference()) {
+    if (catalog.left() != 0 && before.divergedHead().isEmpty() && majority.findsDifference()) {
       // One damaged member does not show that the cluster has gone back.
       catalog.stay();
     }
@@ -160,17 +161,17 @@ public final class BackupMaker {
     Occasion occasion = task.occasion();
     boolean replacing = occasion == Occasion.REPLACING;
     EtcdCluster.MemberStatus source = task.source();
-    Optional<Entry> own = before.newestOf(source.clusterId());
+    Optional<Entry> own = before.headOf(source.clusterId());
     Optional<Chain> chain =
         own.isPresent() ? points.readable(catalog, before, own.get(), true) : Optional.empty();
     long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
     Optional<Entry> usable = usable(own);
     long kept = RecoveredRevision.since(own, now, settings.files());
-    boolean wentBack =
+    boolean rolledBack =
         (kept < stored || hasOtherKeys(usable, now, source.memberId()))
             && !majority.findsDifference();
-    Timeline timeline = timeline(catalog, before, task, now, wentBack);
+    Timeline timeline = timeline(catalog, before, task, now, rolledBack);
     boolean fresh =
         usable.filter(e -> e.origin().timeline().equals(timeline)).isEmpty()
             || (occasion == Occasion.IF_DUE
@@ -179,7 +180,7 @@ public final class BackupMaker {
             || rule.needsRightTime(before, chain)
             || needsRenewal(catalog, before, own.get(), now);
     String incident =
-        wentBack && kept > 0 && !timeline.beside()
+        rolledBack && kept > 0 && !timeline.diverged()
             ? olderDataIncident(own.get(), stored, now)
             : damageIncident(chain, fresh);
     Entry entry =
@@ -199,7 +200,7 @@ public final class BackupMaker {
 
   /** Only an order or a recovery puts older data in place of what is stored. */
   private Timeline timeline(
-      Catalog catalog, Listing before, Task task, Origin now, boolean wentBack)
+      Catalog catalog, Listing before, Task task, Origin now, boolean rolledBack)
       throws E2dException {
     if (now.clusterId() != task.source().clusterId()) {
       throw new E2dException(
@@ -209,7 +210,7 @@ public final class BackupMaker {
           "etcd has become another cluster while the backup began");
     }
     boolean ordered = task.occasion() == Occasion.REPLACING;
-    Optional<Entry> own = before.newestOf(now.clusterId());
+    Optional<Entry> own = before.headOf(now.clusterId());
     boolean jumped =
         own.filter(
                 last ->
@@ -218,16 +219,16 @@ public final class BackupMaker {
                             > now.index() + CompanionHistory.UNLOGGED
                         : now.hasJumpedSince(last.origin()))
             .isPresent();
-    if (task.side() == StoreOwner.Side.APART) {
-      return NextTimeline.apart(before, now, wentBack || jumped);
+    if (task.side() == StoreOwner.Side.DIVERGED) {
+      return NextTimeline.diverged(before, now, rolledBack || jumped);
     }
-    Optional<Entry> head = own.filter(last -> own.equals(before.current()) && !jumped);
-    if (head.isPresent() && wentBack && !ordered) {
+    Optional<Entry> head = own.filter(last -> own.equals(before.head()) && !jumped);
+    if (head.isPresent() && rolledBack && !ordered) {
       catalog.leave(head.get());
-      return NextTimeline.apart(before.leaving(catalog.left()), now, true);
+      return NextTimeline.diverged(before.leaving(catalog.left()), now, true);
     }
     Optional<Timeline> held =
-        head.map(last -> last.origin().timeline()).filter(t -> t.isWritten() && !wentBack);
+        head.map(last -> last.origin().timeline()).filter(t -> t.isWritten() && !rolledBack);
     return held.isPresent() ? held.get() : NextTimeline.begin(before, now, ordered, this::marker);
   }
 
@@ -295,7 +296,7 @@ public final class BackupMaker {
 
   private void warnOfDoubts(Entry entry, Consumer<String> progress) {
     majority.warnIfDisputed(entry, progress);
-    if (entry.origin().timeline().beside()) {
+    if (entry.origin().timeline().diverged()) {
       progress.accept(
           "restores use another history in this store, not this backup; to change"
               + " that: e2d snapshot --replace-newer");
@@ -382,7 +383,7 @@ public final class BackupMaker {
   private boolean showsLife(Listing before, Entry own) {
     return own.time().isBefore(clock.instant().minus(LIFE))
         && before.entries().stream()
-            .anyMatch(e -> e.origin().timeline().beside() && !e.sameCluster(own));
+            .anyMatch(e -> e.origin().timeline().diverged() && !e.sameCluster(own));
   }
 
   private String olderDataIncident(Entry own, long stored, Origin now) {

@@ -6,8 +6,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChainBarrier;
-import sh.crit.e2d.snapshot.internal.pipeline.Backup;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -17,7 +18,7 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Upload;
 
 /** Writes the objects of a backup in the configured form. */
-record BackupWriter(BackupSettings settings, Backup backup) {
+record BackupWriter(BackupSettings settings, BackupEncoder backup) {
   Optional<String> keyId() throws E2dException {
     return backup.keyId(settings.form(), settings.caKey());
   }
@@ -43,7 +44,8 @@ record BackupWriter(BackupSettings settings, Backup backup) {
     try (EtcdContent.Snapshot source = from.run();
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);
-      Backup.Order order = new Backup.Order(url, form, settings.caKey(), source.bytes());
+      BackupEncoder.Order order =
+          new BackupEncoder.Order(url, form, settings.caKey(), source.bytes());
       Report report =
           backup.run(
               order,

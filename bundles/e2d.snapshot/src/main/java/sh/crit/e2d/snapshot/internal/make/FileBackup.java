@@ -14,9 +14,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
-import sh.crit.e2d.snapshot.internal.pipeline.Backup;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.MemberRemains;
@@ -43,7 +44,7 @@ public final class FileBackup {
       IntSupplier random) {
     this.settings = settings;
     this.owner = owner;
-    this.writer = new BackupWriter(settings, new Backup(cipher, cores));
+    this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.clock = clock;
     this.random = random;
@@ -69,9 +70,9 @@ public final class FileBackup {
             at.authVersion());
     Optional<Timeline> held =
         listing
-            .newestOf(at.clusterId())
+            .headOf(at.clusterId())
             .map(Entry::origin)
-            .filter(last -> last.timeline().beside() || !state.hasJumpedSince(last))
+            .filter(last -> last.timeline().diverged() || !state.hasJumpedSince(last))
             .map(Origin::timeline);
     Origin origin =
         state.on(held.isPresent() ? held.get() : first(catalog, listing, state, marker));
@@ -88,8 +89,8 @@ public final class FileBackup {
 
   private Timeline first(Catalog catalog, Listing listing, Origin state, StoreOwner.Marker marker)
       throws E2dException {
-    return owner.side(catalog, listing, state, false, marker) == StoreOwner.Side.APART
-        ? NextTimeline.apart(listing, state, false)
+    return owner.side(catalog, listing, state, false, marker) == StoreOwner.Side.DIVERGED
+        ? NextTimeline.diverged(listing, state, false)
         : NextTimeline.begin(listing, state, false, marker);
   }
 

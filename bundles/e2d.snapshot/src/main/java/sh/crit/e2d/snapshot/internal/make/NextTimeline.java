@@ -25,10 +25,10 @@ final class NextTimeline {
       // The cluster that this one is a copy of may still live, and claim the store.
       return Timeline.first(marker.run().map(RestoreMarker::former).orElse(0L));
     }
-    Origin former = listing.current().map(Entry::origin).orElse(Origin.UNKNOWN);
+    Origin former = listing.head().map(Entry::origin).orElse(Origin.UNKNOWN);
     long follows = former.timeline().follows();
     if (former.clusterId() != now.clusterId()) {
-      follows = !ordered && listing.newestOf(now.clusterId()).isEmpty() ? former.clusterId() : 0;
+      follows = !ordered && listing.headOf(now.clusterId()).isEmpty() ? former.clusterId() : 0;
     }
     return listing.entries().stream()
         .map(e -> e.origin().timeline())
@@ -40,14 +40,14 @@ final class NextTimeline {
   /**
    * Returns a timeline that no restore uses by itself.
    *
-   * @param wentBack whether the cluster does not continue its own last backup either
+   * @param rolledBack whether the cluster does not continue its own last backup either
    */
-  static Timeline apart(Listing listing, Origin now, boolean wentBack) {
-    long current = listing.current().orElseThrow().origin().timeline().number();
-    Optional<Timeline> own = listing.newestOf(now.clusterId()).map(e -> e.origin().timeline());
+  static Timeline diverged(Listing listing, Origin now, boolean rolledBack) {
+    long current = listing.head().orElseThrow().origin().timeline().number();
+    Optional<Timeline> own = listing.headOf(now.clusterId()).map(e -> e.origin().timeline());
     long number =
         Math.max(
             Math.max(current, Timeline.FIRST.number()), own.map(t -> t.number() + 1).orElse(0L));
-    return own.filter(t -> t.beside() && !wentBack).orElse(new Timeline(number, true, 0));
+    return own.filter(t -> t.diverged() && !rolledBack).orElse(new Timeline(number, true, 0));
   }
 }

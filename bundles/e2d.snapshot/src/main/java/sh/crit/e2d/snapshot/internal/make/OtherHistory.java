@@ -16,6 +16,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
@@ -86,7 +87,7 @@ final class OtherHistory {
     }
     return listing.entries().stream()
         .filter(e -> e.origin().clusterId() != own && line.contains(e.origin().clusterId()))
-        .filter(e -> !e.origin().timeline().beside())
+        .filter(e -> !e.origin().timeline().diverged())
         .max(Comparator.comparingLong(OtherHistory::timeline).thenComparing(Entry::time));
   }
 

@@ -67,7 +67,7 @@ final class Publisher {
       throws E2dException {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       Listing listing = catalog.listing();
-      Optional<Entry> newest = listing.newest();
+      Optional<Entry> newest = listing.best();
       if (newest.isEmpty()) {
         return Optional.of(
             catalog.store().url(catalog.names().folder())

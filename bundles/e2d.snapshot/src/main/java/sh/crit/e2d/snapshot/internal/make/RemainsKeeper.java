@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.FileRecorder;
 import sh.crit.e2d.snapshot.internal.delta.Points;
@@ -84,7 +85,7 @@ public record RemainsKeeper(
     Applied at = member.applied();
     long reach = record(catalog, member);
     Listing listing = listing(catalog);
-    Optional<Entry> own = listing.newestOf(at.clusterId());
+    Optional<Entry> own = listing.headOf(at.clusterId());
     if (reach == 0) {
       if (own.isEmpty() && !hasTakenPart(at)) {
         return 0;
@@ -98,7 +99,7 @@ public record RemainsKeeper(
       full.make(catalog, listing, member, sources.member().node().get());
       listing = listing(catalog);
     }
-    if (listing.newestOf(at.clusterId()).filter(e -> e.origin().timeline().beside()).isPresent()) {
+    if (listing.headOf(at.clusterId()).filter(e -> e.origin().timeline().diverged()).isPresent()) {
       throw refusal("it is stored beside the backups of another cluster, which restores use");
     }
     return Math.max(reach, at.revision());
@@ -163,11 +164,11 @@ public record RemainsKeeper(
   /** Returns the cluster's newest backup with its changes; empty if none is of use. */
   private Optional<Chain> chain(Catalog catalog, Applied at) throws E2dException {
     Listing listing = listing(catalog);
-    Optional<Entry> own = listing.newestOf(at.clusterId());
+    Optional<Entry> own = listing.headOf(at.clusterId());
     if (own.filter(
             e ->
-                !e.origin().timeline().beside()
-                    && !e.sameCluster(listing.newest().orElseThrow())
+                !e.origin().timeline().diverged()
+                    && !e.sameCluster(listing.best().orElseThrow())
                     && e.problem().isEmpty())
         .isPresent()) {
       throw refusal("another cluster has replaced this one in the store");

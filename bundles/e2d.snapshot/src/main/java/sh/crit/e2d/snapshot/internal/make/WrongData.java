@@ -35,7 +35,7 @@ final class WrongData {
         .or(
             () ->
                 listing
-                    .newest()
+                    .best()
                     .filter(Entry::isContradicted)
                     .map(
                         e ->

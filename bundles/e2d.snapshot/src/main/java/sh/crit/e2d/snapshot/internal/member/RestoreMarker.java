@@ -56,7 +56,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
   public Claimant.Past past(Listing listing) {
     boolean fromHere =
         listing.entries().stream()
-            .filter(e -> !e.origin().timeline().beside())
+            .filter(e -> !e.origin().timeline().diverged())
             .anyMatch(
                 e ->
                     e.id().equals(base()) || (former() != 0 && e.origin().clusterId() == former()));

@@ -158,7 +158,7 @@ public final class CompanionHistory {
     }
     return known.continued().equals(timeline(head))
         || listing
-            .newestApart()
+            .divergedHead()
             .filter(head::sameCluster)
             .map(Entry::origin)
             .filter(apart -> apart.revision() > head.origin().revision() && goesOn(apart, now))
@@ -194,7 +194,7 @@ public final class CompanionHistory {
    * never was its own. It writes nothing, so any process may ask.
    */
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
-    Optional<Entry> head = listing.current();
+    Optional<Entry> head = listing.head();
     if (head.isEmpty() || known.continued().equals(timeline(head.get()))) {
       return Optional.empty();
     }
@@ -210,7 +210,7 @@ public final class CompanionHistory {
           .filter(any -> Files.exists(file))
           .filter(
               e ->
-                  e.origin().timeline().beside()
+                  e.origin().timeline().diverged()
                       && !e.sameCluster(head.get())
                       && e.origin().timeline().number() >= head.get().origin().timeline().number())
           .map(e -> HexId.format(e.origin().clusterId()))

@@ -56,7 +56,7 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
    */
   public Optional<String> add(Entry base, long revision) {
     try {
-      if (!base.origin().timeline().beside()) {
+      if (!base.origin().timeline().diverged()) {
         String text =
             Stream.concat(Stream.of(revision), read().stream())
                 .limit(KEPT)

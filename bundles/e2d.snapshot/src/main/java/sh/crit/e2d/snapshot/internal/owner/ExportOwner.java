@@ -10,9 +10,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.spi.owner.OwnerRecord;
@@ -30,9 +30,9 @@ public record ExportOwner(
     if (own.isEmpty()) {
       return;
     }
-    Entry head = listing.current().orElseThrow();
+    Entry head = listing.head().orElseThrow();
     Optional<Entry> apart =
-        listing.leaving(head.origin().timeline().number()).newestOf(HexId.parse(own.get()));
+        listing.leaving(head.origin().timeline().number()).headOf(HexId.parse(own.get()));
     throw new E2dException(
         ErrorCode.PRECONDITION_FAILED,
         "snapshot.export",
@@ -57,12 +57,12 @@ public record ExportOwner(
   /** Tells what an export has passed over, and what could not be checked. */
   public List<String> notes(Listing listing, Entry base, boolean named) {
     List<String> notes = new ArrayList<>();
-    if (base.origin().timeline().beside()) {
+    if (base.origin().timeline().diverged()) {
       notes.add(
           "this backup is kept apart, because its cluster had lost data or did not own the store");
     } else if (!named
         && listing.entries().stream()
-            .anyMatch(e -> e.origin().timeline().beside() && e.time().isAfter(base.time()))) {
+            .anyMatch(e -> e.origin().timeline().diverged() && e.time().isAfter(base.time()))) {
       notes.add(
           "later backups were passed over, because their cluster had lost data or did not own the store");
     }
@@ -80,11 +80,10 @@ public record ExportOwner(
         running
             .map(Origin::clusterId)
             .filter(
-                id ->
-                    listing.current().filter(head -> head.origin().clusterId() != id).isPresent());
+                id -> listing.head().filter(head -> head.origin().clusterId() != id).isPresent());
     boolean restored =
         other.isPresent()
-            && listing.newestOf(other.get()).isEmpty()
+            && listing.headOf(other.get()).isEmpty()
             && RestoreMarker.of(settings.files(), member)
                 .filter(marker -> marker.past(listing).fromHere())
                 .isPresent();

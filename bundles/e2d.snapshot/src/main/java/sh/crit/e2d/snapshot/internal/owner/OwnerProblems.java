@@ -5,8 +5,8 @@ import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.spi.owner.Party;
 
 /** Tells the operator what it means that a cluster is not the undisputed owner of its store. */
@@ -15,12 +15,12 @@ record OwnerProblems(BackupSettings settings, Points points) {
       "; to let restores use this cluster as it is now: e2d snapshot --replace-newer";
 
   /** Returns the line for a cluster that does not continue what is stored under its ID. */
-  String wentBack(Catalog catalog, Listing listing, Party own) throws E2dException {
+  String rolledBack(Catalog catalog, Listing listing, Party own) throws E2dException {
     String restore =
         settings.companion()
             ? "restore etcd from the file that e2d snapshot export --file FILE writes"
             : settings.restoreCommand(
-                points.lastState(catalog, listing, listing.current().orElseThrow()));
+                points.lastState(catalog, listing, listing.head().orElseThrow()));
     return BackupProblems.OWNERSHIP
         + "cluster %s has lost its data or gone back, or is another one with that ID, so restores from %s keep using what was stored before; to return to that: %s%s"
             .formatted(own.cluster(), settings.url(), restore, ORDER);

@@ -34,13 +34,13 @@ final class StoreLedger {
   }
 
   /** The ledger for one turn. */
-  final class Turn implements OwnerProtocol.Ledger {
+  final class Transaction implements OwnerProtocol.Ledger {
     private final Catalog catalog;
     private final Duration maxAge;
     private Optional<OwnerRecord> record = Optional.empty();
     private boolean unused;
 
-    Turn(Catalog catalog, Duration maxAge) {
+    Transaction(Catalog catalog, Duration maxAge) {
       this.catalog = catalog;
       this.maxAge = maxAge;
     }

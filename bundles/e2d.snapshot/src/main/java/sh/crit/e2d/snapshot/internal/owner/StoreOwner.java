@@ -14,10 +14,10 @@ import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -67,7 +67,7 @@ public final class StoreOwner implements StoreOwnership {
     /** To a new timeline, which restores use as soon as the backup is verified. */
     BEGINS,
     /** Beside the history that restores use. */
-    APART
+    DIVERGED
   }
 
   /** Finds out from which backup the cluster was restored. */
@@ -117,13 +117,13 @@ public final class StoreOwner implements StoreOwnership {
       throws E2dException {
     return locked(
         () -> {
-          StoreLedger.Turn turn =
-              ledger.new Turn(catalog, given.role() == Role.EMPTY ? INTERVAL : LISTING);
-          Listing listing = turn.open(last.verdict() == Verdict.ASKING);
+          StoreLedger.Transaction transaction =
+              ledger.new Transaction(catalog, given.role() == Role.EMPTY ? INTERVAL : LISTING);
+          Listing listing = transaction.open(last.verdict() == Verdict.ASKING);
           Claimant me =
               given.role() == Role.SERVING ? completed(catalog, listing, given, marker) : given;
           StoreStanding before = last;
-          last = protocol.turn(turn, me);
+          last = protocol.turn(transaction, me);
           tell(catalog, listing, before, me);
           boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
           if (decided
@@ -146,15 +146,15 @@ public final class StoreOwner implements StoreOwnership {
       throws E2dException {
     Party party = judged(listing, me.party());
     Claimant.Past past = me.past();
-    if (listing.current().isPresent() && !isCurrent(listing, party)) {
+    if (listing.head().isPresent() && !isCurrent(listing, party)) {
       if (settings.companion()) {
         boolean exported = new ExportMarks(chunks, catalog).isOriginOf(listing, member.origin());
         past = new Claimant.Past(exported, exported, "", 0, 0);
         if (listing.lastOwnedBy(HexId.parse(party.cluster())).isEmpty()) {
           // Nothing shows that it continues a former owner with its ID.
-          party = party.leaving(listing.current().get().origin().timeline().number());
+          party = party.leaving(listing.head().get().origin().timeline().number());
         }
-      } else if (listing.newestOf(HexId.parse(party.cluster())).isEmpty()) {
+      } else if (listing.headOf(HexId.parse(party.cluster())).isEmpty()) {
         past = marker.run().map(found -> found.past(listing)).orElse(past);
       }
     }
@@ -166,7 +166,7 @@ public final class StoreOwner implements StoreOwnership {
    * even so, because nobody may restore it while it serves.
    */
   private Party judged(Listing listing, Party party) throws E2dException {
-    long current = listing.current().map(e -> e.origin().timeline().number()).orElse(0L);
+    long current = listing.head().map(e -> e.origin().timeline().number()).orElse(0L);
     if (timeline != 0 && timeline != current) {
       newTimeline.run();
     }
@@ -175,7 +175,7 @@ public final class StoreOwner implements StoreOwnership {
       Origin now = member.origin();
       long before = known.cache().left();
       if (before == current && current != 0) {
-        companion.leave(listing.current().orElseThrow(), now);
+        companion.leave(listing.head().orElseThrow(), now);
       }
       long after = companion.hasLeft(listing, now) ? current : 0;
       // Otherwise this would undo what the recorder has found out meanwhile.
@@ -193,8 +193,8 @@ public final class StoreOwner implements StoreOwnership {
         head.filter(party::isSame).isPresent()
             ? (known.cache().left() == current && isSameMember())
                 || listing
-                    .newestApart()
-                    .filter(e -> !e.time().isBefore(listing.current().orElseThrow().time()))
+                    .divergedHead()
+                    .filter(e -> !e.time().isBefore(listing.head().orElseThrow().time()))
                     .map(e -> e.origin().party())
                     .filter(apart -> apart.isSame(party) && apart.term() <= party.term())
                     .isPresent()
@@ -212,7 +212,7 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   private static boolean isCurrent(Listing listing, Party party) {
-    return listing.current().filter(head -> head.origin().party().isSame(party)).isPresent();
+    return listing.head().filter(head -> head.origin().party().isSame(party)).isPresent();
   }
 
   private void tell(Catalog catalog, Listing listing, StoreStanding before, Claimant me)
@@ -238,7 +238,7 @@ public final class StoreOwner implements StoreOwnership {
               me.role() != Role.SERVING
                   ? ""
                   : left
-                      ? problems.wentBack(catalog, listing, me.party())
+                      ? problems.rolledBack(catalog, listing, me.party())
                       : problems.of(last, me.party()));
     }
   }
@@ -254,14 +254,14 @@ public final class StoreOwner implements StoreOwnership {
     ledger.saw(listing);
     boolean current = isCurrent(listing, locked(() -> judged(listing, now.party())));
     boolean left = known.cache().left() != 0;
-    if (listing.current().isEmpty()) {
+    if (listing.head().isEmpty()) {
       return Side.BEGINS;
     }
     if (current && !ordered) {
-      return left ? Side.APART : Side.CONTINUES;
+      return left ? Side.DIVERGED : Side.CONTINUES;
     }
     if (settle(catalog, claimant(listing, now, ordered), marker) != Verdict.OWNER) {
-      return Side.APART;
+      return Side.DIVERGED;
     }
     return current && !left ? Side.CONTINUES : Side.BEGINS;
   }

@@ -145,7 +145,7 @@ public record LatestWrites(
   private void renewUsers(Consumer<String> progress, Failures.Attempt<?> backup)
       throws E2dException {
     try (Catalog catalog = known.open()) {
-      long last = catalog.listing().newest().map(e -> e.origin().authVersion()).orElse(0L);
+      long last = catalog.listing().best().map(e -> e.origin().authVersion()).orElse(0L);
       if (last != 0 && users.addTo(member().origin()).authVersion() > last) {
         progress.accept("the store lacks the latest users and roles, so a backup is made first");
         backup.run();
@@ -167,7 +167,7 @@ public record LatestWrites(
   private long stored(MemberStatus now) throws E2dException {
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();
-      Optional<Entry> own = listing.newest().filter(e -> e.origin().clusterId() == now.clusterId());
+      Optional<Entry> own = listing.best().filter(e -> e.origin().clusterId() == now.clusterId());
       return own.isPresent() ? points.reach(catalog, listing, own.get()) : 0;
     }
   }

@@ -14,14 +14,14 @@ import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Loop;
 
@@ -70,7 +70,7 @@ public final class RecordingCheck implements AutoCloseable {
   private final BackupStatus status;
   private final Remedies remedies;
   private final Timing timing;
-  private final StoreTurns questions;
+  private final StoreWatchdog questions;
   private final AtomicBoolean asking = new AtomicBoolean();
   private final Loop loop = new Loop(NAME, Loop.LASTING, LOG::error);
   private long cluster;
@@ -137,7 +137,7 @@ public final class RecordingCheck implements AutoCloseable {
     this.status = known.status();
     this.remedies = remedies;
     this.timing = timing;
-    this.questions = new StoreTurns(known, timing);
+    this.questions = new StoreWatchdog(known, timing);
   }
 
   public void start() {
@@ -162,7 +162,7 @@ public final class RecordingCheck implements AutoCloseable {
   private void askOnce() {
     if (asking.compareAndSet(false, true)) {
       try {
-        if (!Loop.once(NAME, Loop.LASTING, LOG::error, () -> questions.turn(this::ask))) {
+        if (!Loop.once(NAME, Loop.LASTING, LOG::error, () -> questions.watch(this::ask))) {
           unanswered();
         }
       } finally {

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 import sh.crit.e2d.spi.notice.Loop;
 
 /** Gives the recorder one turn after another, whatever the last one has thrown. */
@@ -19,7 +19,7 @@ public final class RecordingLoop implements AutoCloseable {
 
   private final Recorder recorder;
   private final Duration interval;
-  private final StoreTurns turns;
+  private final StoreWatchdog watchdog;
   private final BooleanSupplier leads;
   private final Timing timing;
   private final Loop loop;
@@ -29,24 +29,25 @@ public final class RecordingLoop implements AutoCloseable {
   private volatile boolean broken;
 
   /**
-   * @param turns through which the recorder opens the store
+   * @param watchdog through which the recorder opens the store
    */
   public RecordingLoop(
       Recorder recorder,
       Duration interval,
-      StoreTurns turns,
+      StoreWatchdog watchdog,
       BooleanSupplier leads,
       Timing timing) {
     this.recorder = recorder;
     this.interval = interval;
-    this.turns = turns;
+    this.watchdog = watchdog;
     this.leads = leads;
     this.timing = timing;
     this.loop = new Loop("the recording of changes", Loop.LASTING.plus(interval), LOG::error);
   }
 
   public void start() {
-    loop.repeatOn(timing::after, recorder.shortly(), () -> turns.turn(this::turn), AFTER_MISTAKE);
+    loop.repeatOn(
+        timing::after, recorder.shortly(), () -> watchdog.watch(this::turn), AFTER_MISTAKE);
     handover.repeatOn(timing::after, POLL_INTERVAL, this::handOver, POLL_INTERVAL);
   }
 
@@ -77,7 +78,7 @@ public final class RecordingLoop implements AutoCloseable {
   /** Makes the recorder begin again with a new watch, and frees it from a store that hangs. */
   public void restart() {
     recorder.restart();
-    turns.interruptIfSilent(RecordingCheck.STUCK.plus(interval));
+    watchdog.interruptIfSilent(RecordingCheck.STUCK.plus(interval));
   }
 
   /** Must be called after the last turn has ended. */

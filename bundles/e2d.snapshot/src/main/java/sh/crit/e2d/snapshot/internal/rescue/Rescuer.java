@@ -57,7 +57,7 @@ public record Rescuer(
       Optional<String> expiry =
           kept.filter(age -> time.isBefore(clock.instant().minus(age)))
               .map(age -> "the store lets old versions expire after " + StoreCheck.days(age));
-      requireKey(past, listing.newest().orElseThrow(() -> nothing(then, time, expiry)));
+      requireKey(past, listing.best().orElseThrow(() -> nothing(then, time, expiry)));
       expiry.ifPresent(why -> doubts.add(why + ", so a part of what it held then may be missing"));
       if (past.lastPublished().flatMap(listing::entry).isEmpty()) {
         doubts.add(

@@ -24,7 +24,7 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     Optional<E2dException> damage = chains.reread(catalog, base).broken().filter(Chains::isBreak);
     note(catalog, base);
     if (damage.isPresent()) {
-      boolean newest = catalog.listing().newest().filter(e -> e.id().equals(base.id())).isPresent();
+      boolean newest = catalog.listing().best().filter(e -> e.id().equals(base.id())).isPresent();
       throw newest ? replaced("a verification", damage.get(), progress) : damage.get();
     }
   }
@@ -47,7 +47,7 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
     }
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();
-      Optional<Entry> newest = listing.newest().filter(e -> !e.isForeign());
+      Optional<Entry> newest = listing.best().filter(e -> !e.isForeign());
       if (newest.isPresent()) {
         chains.reread(catalog, newest.get());
       }

@@ -27,14 +27,13 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.SyncingOutput;
-import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Replayer;
 import sh.crit.e2d.snapshot.internal.delta.ScratchReplay;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
-import sh.crit.e2d.snapshot.internal.pipeline.Backup;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
@@ -42,6 +41,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.spi.etcd.DatabaseWriter;
 import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.spi.etcd.EtcdContent;
@@ -350,8 +350,10 @@ public record Fetcher(
   private Report snapshot(EtcdRestore.Scratch etcd, Point point, OutputStream sink)
       throws E2dException {
     try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
-      Backup.Order order = new Backup.Order(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
-      return new Backup(parts.cipher(), 1).run(order, snapshot.stream(), sink, ByteListener.NONE);
+      BackupEncoder.Order order =
+          new BackupEncoder.Order(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
+      return new BackupEncoder(parts.cipher(), 1)
+          .run(order, snapshot.stream(), sink, ByteListener.NONE);
     }
   }
 

@@ -17,9 +17,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChangeRetention;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -116,7 +116,7 @@ public final class Pruner {
    */
   public int makeRoom(Catalog catalog) throws E2dException {
     Listing listing = catalog.listing();
-    long wanted = listing.newest().map(e -> e.stored().bytes()).orElse(0L);
+    long wanted = listing.best().map(e -> e.stored().bytes()).orElse(0L);
     Instant now = ages.now(listing);
     List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), now);
     int deleted = 0;
@@ -183,13 +183,13 @@ public final class Pruner {
   }
 
   private static boolean isLastOfOtherCluster(Listing listing, Entry entry) {
-    return entry.origin().timeline().beside()
-        && listing.newestOf(entry.origin().clusterId()).filter(entry::equals).isPresent();
+    return entry.origin().timeline().diverged()
+        && listing.headOf(entry.origin().clusterId()).filter(entry::equals).isPresent();
   }
 
   private List<Entry> superfluous(
       Catalog catalog, Listing listing, RetentionPolicy kept, Instant now) throws E2dException {
-    Optional<Entry> newest = listing.newest();
+    Optional<Entry> newest = listing.best();
     Set<String> needed =
         newest.isPresent() ? points.needed(catalog, listing, newest.get()) : Set.of();
     return kept.superfluous(listing, now).stream()

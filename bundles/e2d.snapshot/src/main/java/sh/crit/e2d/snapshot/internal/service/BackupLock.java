@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
 /**
  * Allows one backup at a time on this node, and none while old ones are deleted. Others wait while
@@ -33,13 +33,13 @@ final class BackupLock {
   private final ReentrantLock lock = new ReentrantLock();
   private final KnownStore known;
   private final Timing clock;
-  private final StoreTurns turns;
+  private final StoreWatchdog watchdog;
   private volatile String words = "";
 
   BackupLock(KnownStore known, Timing clock) {
     this.known = known;
     this.clock = clock;
-    this.turns = new StoreTurns(known, clock);
+    this.watchdog = new StoreWatchdog(known, clock);
   }
 
   /** From now on, interrupts work that has stopped making progress. */
@@ -47,7 +47,7 @@ final class BackupLock {
     clock.after(
         WATCH,
         () -> {
-          turns.interruptIfSilent(HOPELESS);
+          watchdog.interruptIfSilent(HOPELESS);
           watch();
         });
   }
@@ -65,7 +65,7 @@ final class BackupLock {
   <T> T take(Consumer<String> progress, Work<T> work) throws E2dException {
     await(progress);
     try {
-      return turns.turn(() -> perform(progress, work));
+      return watchdog.watch(() -> perform(progress, work));
     } finally {
       lock.unlock();
     }
@@ -77,13 +77,13 @@ final class BackupLock {
     Consumer<String> lines =
         line -> {
           words = since + " (" + line + ")";
-          turns.heard(Duration.ZERO);
+          watchdog.heard(Duration.ZERO);
           progress.accept(line);
         };
-    try (Catalog catalog = turns.open()) {
+    try (Catalog catalog = watchdog.open()) {
       return work.run(catalog, lines);
     } catch (E2dException e) {
-      throw turns.wasInterrupted() ? givenUp(e) : e;
+      throw watchdog.wasInterrupted() ? givenUp(e) : e;
     }
   }
 
@@ -99,7 +99,7 @@ final class BackupLock {
 
   /** Whether work is running and makes progress. */
   boolean isProgressing() {
-    return lock.isLocked() && !turns.isSilent(TIMEOUT);
+    return lock.isLocked() && !watchdog.isSilent(TIMEOUT);
   }
 
   private void await(Consumer<String> progress) throws E2dException {
@@ -109,7 +109,7 @@ final class BackupLock {
       }
       progress.accept("waiting for another backup, which has been running " + words);
       while (!lock.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (turns.isSilent(TIMEOUT)) {
+        if (watchdog.isSilent(TIMEOUT)) {
           throw stuck();
         }
       }

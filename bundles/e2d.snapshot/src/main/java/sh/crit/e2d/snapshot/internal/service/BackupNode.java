@@ -15,10 +15,10 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
@@ -35,7 +35,6 @@ import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.FileBackup;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
 import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
@@ -65,9 +64,10 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
-import sh.crit.e2d.snapshot.internal.store.StoreTurns;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.notice.Loop;
@@ -151,9 +151,10 @@ public final class BackupNode {
     disk = new DiskRounds(disks, pruner, status, timing);
     majority = majorityCheck(known);
     tester = tester(fetcher, points);
-    StoreTurns turns = new StoreTurns(known, timing);
-    recorder = recorder(new Recorder.Sources(turns::open, chains, chunks, parts.changes(), member));
-    recording = recorder.map(r -> recordingLoop(r, turns));
+    StoreWatchdog watchdog = new StoreWatchdog(known, timing);
+    recorder =
+        recorder(new Recorder.Sources(watchdog::open, chains, chunks, parts.changes(), member));
+    recording = recorder.map(r -> recordingLoop(r, watchdog));
     check = recorder.map(r -> recordingCheck(known, chunks));
     leases = leaseRounds(known, chunks, parts);
     merging = merging(known, new ChunkMerger(chains, chunks, timing));
@@ -283,9 +284,9 @@ public final class BackupNode {
   }
 
   /** The changes of a member that differs may be as wrong as its backups. */
-  private RecordingLoop recordingLoop(Recorder of, StoreTurns turns) {
+  private RecordingLoop recordingLoop(Recorder of, StoreWatchdog watchdog) {
     BooleanSupplier records = () -> leads.getAsBoolean() && !majority.isContradicted();
-    return new RecordingLoop(of, settings.deltaInterval(), turns, records, timing);
+    return new RecordingLoop(of, settings.deltaInterval(), watchdog, records, timing);
   }
 
   private RecordingCheck recordingCheck(KnownStore known, ChunkStore chunks) {
@@ -509,7 +510,7 @@ public final class BackupNode {
     if (listing.verifiedOf(now.clusterId()).isEmpty()) {
       leader.first();
     } else if (listing
-        .newestOf(now.clusterId())
+        .headOf(now.clusterId())
         .filter(last -> last.origin().hasOtherEtcd(now.version()))
         .isPresent()) {
       leader.soon();

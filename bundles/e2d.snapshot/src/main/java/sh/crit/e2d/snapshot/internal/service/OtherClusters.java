@@ -36,13 +36,13 @@ record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSo
 
   /** Refuses a command without an ID that would take another cluster's data, or might. */
   void requireOwn(Catalog catalog, Listing listing, Wanted wanted) throws E2dException {
-    Optional<Entry> newest = listing.newest().filter(e -> cluster(e) != 0);
+    Optional<Entry> newest = listing.best().filter(e -> cluster(e) != 0);
     Optional<Long> running = running();
     if (newest.isEmpty() || running.equals(newest.map(OtherClusters::cluster))) {
       return;
     }
     Optional<Entry> rival =
-        running.or(() -> sharing(listing, newest.get())).flatMap(listing::newestOf);
+        running.or(() -> sharing(listing, newest.get())).flatMap(listing::headOf);
     if (rival.isPresent()
         ? running.isPresent() && wanted == Wanted.TIME
         : running.isEmpty() || hasReplaced(newest.get())) {
@@ -78,8 +78,8 @@ record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSo
     Listing listing = catalog.listing();
     Optional<Entry> own =
         running()
-            .flatMap(listing::newestOf)
-            .filter(e -> !e.sameCluster(listing.newest().orElseThrow()));
+            .flatMap(listing::headOf)
+            .filter(e -> !e.sameCluster(listing.best().orElseThrow()));
     return own.isPresent() ? points.lastState(catalog, listing, own.get()) : "";
   }
 
@@ -94,7 +94,7 @@ record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSo
 
   private Optional<Long> sharing(Listing listing, Entry newest) {
     return listing.entries().stream()
-        .filter(e -> e.origin().timeline().beside() && !e.sameCluster(newest))
+        .filter(e -> e.origin().timeline().diverged() && !e.sameCluster(newest))
         .map(OtherClusters::cluster)
         .findFirst()
         .filter(any -> listing.shared(clock.instant()).isPresent());

@@ -72,7 +72,7 @@ public final class SnapshotService implements Snapshots {
   private final Tools tools;
   private final BackupStatus status;
   private final Timing clock;
-  private final BackupLock turn;
+  private final BackupLock lock;
   private final DamagedChanges damage;
 
   /** The parts that do the work. */
@@ -99,13 +99,13 @@ public final class SnapshotService implements Snapshots {
     this.tools = tools;
     this.status = known.status();
     this.clock = clock;
-    this.turn = new BackupLock(known, clock);
+    this.lock = new BackupLock(known, clock);
     this.damage = new DamagedChanges(known, tools.chains(), this::safeguard);
   }
 
   @Override
   public State state() {
-    return status.state(clock.instant(), turn.isProgressing());
+    return status.state(clock.instant(), lock.isProgressing());
   }
 
   @Override
@@ -151,7 +151,7 @@ public final class SnapshotService implements Snapshots {
 
   private void showStored(long revision) {
     try {
-      if (refreshStatus().newest().filter(e -> e.origin().revision() < revision).isPresent()) {
+      if (refreshStatus().best().filter(e -> e.origin().revision() < revision).isPresent()) {
         status.changesSeen(revision);
       }
     } catch (E2dException e) {
@@ -161,12 +161,12 @@ public final class SnapshotService implements Snapshots {
 
   /** From now on, gives up a backup that has stopped making progress. */
   void watch() {
-    turn.watch();
+    lock.watch();
   }
 
   /** Whether a backup is being made, and makes progress. */
   boolean isProgressing() {
-    return turn.isProgressing();
+    return lock.isProgressing();
   }
 
   @Override
@@ -228,7 +228,7 @@ public final class SnapshotService implements Snapshots {
     }
     known.used().detectLoss(listing).ifPresent(problems::add);
     listing
-        .newest()
+        .best()
         .flatMap(e -> e.newerVersion().map(why -> catalog.store().url(e.object()) + " " + why))
         .ifPresent(problems::add);
     tools.maker().saw(listing);
@@ -239,10 +239,10 @@ public final class SnapshotService implements Snapshots {
     }
     status.doubted(
         tools.maker().wrongData(listing).orElse(""),
-        listing.newest().filter(Entry::hasSuspectChanges).isPresent());
+        listing.best().filter(Entry::hasSuspectChanges).isPresent());
     status.looked(
         listing
-            .newest()
+            .best()
             .map(entry -> Views.of(catalog.store(), entry))
             .or(() -> foreign.filter(view -> file.isEmpty()))
             .orElse(null),
@@ -275,7 +275,7 @@ public final class SnapshotService implements Snapshots {
    */
   void finishMarks(PendingMarks marks) throws E2dException {
     marks.remove(
-        turn.take(
+        lock.take(
             line -> {},
             (catalog, lines) -> {
               List<Contradiction> written = marks.all();
@@ -303,7 +303,7 @@ public final class SnapshotService implements Snapshots {
   private BackupView make(Topic topic, Occasion occasion, boolean prunes, Consumer<String> progress)
       throws E2dException {
     BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, occasion, prunes, lines);
-    return reported(topic, () -> turn.take(progress, work));
+    return reported(topic, () -> lock.take(progress, work));
   }
 
   /** Does the work, and records in the status whether it failed. */
@@ -325,7 +325,7 @@ public final class SnapshotService implements Snapshots {
     Listing before = catalog.listing();
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithRoom(catalog, before, occasion, progress);
-    if (before.newest().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
+    if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
       // The cluster was restored again, so the former advice is outdated.
       status.over(BackupMaker.OLDER_DATA);
     }
@@ -393,7 +393,7 @@ public final class SnapshotService implements Snapshots {
 
   /** Shortens the history for etcd's sake, when no backup is under way. */
   void shorten() throws E2dException {
-    turn.take(
+    lock.take(
         line -> {},
         (catalog, lines) -> {
           boolean shortened = tools.disk().shorten(catalog);
@@ -444,7 +444,7 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public List<BackupView> prune(boolean dryRun) throws E2dException {
-    return turn.take(
+    return lock.take(
         line -> {},
         (catalog, lines) ->
             tools.pruner().run(catalog, dryRun).stream()

@@ -56,10 +56,10 @@ public final class StoreOutlook {
       KnownStore known, Lister lister, Spans spans) {
     try (Catalog catalog = known.open()) {
       Listing listing = lister.list(catalog);
-      if (listing.newest().isEmpty()) {
+      if (listing.best().isEmpty()) {
         return Optional.empty();
       }
-      Entry newest = listing.newest().get();
+      Entry newest = listing.best().get();
       Optional<Span> span =
           spans
               .latest(catalog, listing, known.clock().instant())

@@ -125,7 +125,7 @@ class RetentionTest {
       List<Entry> kept = kept(policy, entries, NOW);
 
       Listing listing = listing(entries);
-      Entry newest = listing.newest().orElseThrow();
+      Entry newest = listing.best().orElseThrow();
       assertTrue(kept.contains(newest));
       if (newest.verified().isEmpty()) {
         assertEquals(entries.size(), kept.size());

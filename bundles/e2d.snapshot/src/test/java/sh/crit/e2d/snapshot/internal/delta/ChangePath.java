@@ -146,7 +146,7 @@ final class ChangePath implements AutoCloseable {
   /** Checks each chunk only once. */
   Chain chain() throws E2dException {
     try (Catalog catalog = new Catalog(new FileStorage().open(bench.url()), new CatalogCache())) {
-      return chains.follow(catalog, catalog.listing().newest().orElseThrow());
+      return chains.follow(catalog, catalog.listing().best().orElseThrow());
     }
   }
 

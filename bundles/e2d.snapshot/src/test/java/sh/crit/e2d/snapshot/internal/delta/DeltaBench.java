@@ -18,17 +18,17 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
-import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FaultyStore;
@@ -197,7 +197,7 @@ final class DeltaBench implements AutoCloseable {
   Chain chain() throws E2dException {
     try (Store store = new FileStorage().open(url())) {
       Catalog catalog = new Catalog(store, new CatalogCache());
-      Entry newest = catalog.listing().newest().orElseThrow();
+      Entry newest = catalog.listing().best().orElseThrow();
       return new Chains(chunks()).follow(catalog, newest);
     }
   }

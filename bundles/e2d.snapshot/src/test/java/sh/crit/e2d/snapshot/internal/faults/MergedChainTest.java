@@ -141,7 +141,7 @@ class MergedChainTest {
     Catalog catalog = catalog(store);
     Listing listing = catalog.listing();
     return new Points(new Chains(chunks), chunks)
-        .after(catalog, listing, listing.newest().orElseThrow());
+        .after(catalog, listing, listing.best().orElseThrow());
   }
 
   private void assertWhole(String where) throws Exception {
@@ -171,7 +171,7 @@ class MergedChainTest {
     Spans spans = new Spans(chains);
     Catalog catalog = catalog(store());
     Listing listing = catalog.listing();
-    Entry backup = listing.newest().orElseThrow();
+    Entry backup = listing.best().orElseThrow();
     Span whole = spans.latest(catalog, listing, world.timing.instant()).orElseThrow();
     assertEquals(world.etcd.revision, whole.lastRevision());
     long lastGood = base.revision() + 8;

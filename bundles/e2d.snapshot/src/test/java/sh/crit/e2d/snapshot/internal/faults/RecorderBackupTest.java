@@ -228,7 +228,7 @@ class RecorderBackupTest {
   }
 
   private ChainTail tail() throws E2dException {
-    Replication.History history = ChainTail.history(open().listing().newest().orElseThrow());
+    Replication.History history = ChainTail.history(open().listing().best().orElseThrow());
     return new ChainTail(this::open, chunks, history, world.timing);
   }
 

@@ -51,7 +51,7 @@ class CompanionHistoryTest {
       ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
       assertEquals(
           Optional.empty(),
-          new ExportMarks(chunks, catalog).add(catalog.listing().newest().orElseThrow(), EXPORTED));
+          new ExportMarks(chunks, catalog).add(catalog.listing().best().orElseThrow(), EXPORTED));
     }
     Bench restored = production.beside("n2", clusterId);
     restored.etcd.term = 2;

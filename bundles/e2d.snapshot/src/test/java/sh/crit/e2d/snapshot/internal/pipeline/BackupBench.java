@@ -137,9 +137,9 @@ final class BackupBench {
     try (Store files = new FileStorage().open(url(store));
         EtcdContent.Snapshot snapshot = client.content().snapshot(url, Duration.ofSeconds(60));
         Upload upload = files.write(OBJECT)) {
-      Backup.Order order = new Backup.Order(OBJECT, form, key, snapshot.bytes());
+      BackupEncoder.Order order = new BackupEncoder.Order(OBJECT, form, key, snapshot.bytes());
       Report report =
-          new Backup(cipher, Runtime.getRuntime().availableProcessors())
+          new BackupEncoder(cipher, Runtime.getRuntime().availableProcessors())
               .run(order, snapshot.stream(), upload.stream(), ByteListener.NONE);
       upload.complete(Condition.NONE);
       return report.stored().bytes();

@@ -50,13 +50,13 @@ class FailureTest {
   @Test
   void aSnapshotShorterThanAnnouncedIsRefused() throws Exception {
     byte[] snapshot = SampleSnapshots.withHash(database);
-    Backup.Order order = SampleSnapshots.order(SEALED, snapshot.length + 4096);
+    BackupEncoder.Order order = SampleSnapshots.order(SEALED, snapshot.length + 4096);
 
     E2dException thrown =
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(SampleSnapshots.CIPHER, 2)
+                new BackupEncoder(SampleSnapshots.CIPHER, 2)
                     .run(
                         order,
                         new ByteArrayInputStream(snapshot),
@@ -173,7 +173,7 @@ class FailureTest {
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(SampleSnapshots.CIPHER, 2)
+                new BackupEncoder(SampleSnapshots.CIPHER, 2)
                     .run(
                         SampleSnapshots.order(form, snapshot.length),
                         new ByteArrayInputStream(snapshot),
@@ -187,14 +187,14 @@ class FailureTest {
 
   private void assertRefused(BackupFormat form, byte[] source, String what) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Backup.Order order =
-        new Backup.Order(
+    BackupEncoder.Order order =
+        new BackupEncoder.Order(
             SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(source.length));
     E2dException thrown =
         assertThrows(
             E2dException.class,
             () ->
-                new Backup(SampleSnapshots.CIPHER, 2)
+                new BackupEncoder(SampleSnapshots.CIPHER, 2)
                     .run(order, new ByteArrayInputStream(source), out, ByteListener.NONE));
     assertEquals(SOURCE + what, thrown.getMessage());
     if (form.encrypted() || form.packing().compression() != Compression.NONE) {
@@ -204,7 +204,7 @@ class FailureTest {
 
   private void backup(BackupFormat form, InputStream source, OutputStream sink)
       throws E2dException {
-    new Backup(SampleSnapshots.CIPHER, 2)
+    new BackupEncoder(SampleSnapshots.CIPHER, 2)
         .run(SampleSnapshots.order(form, database.length + 32), source, sink, ByteListener.NONE);
   }
 

@@ -64,13 +64,13 @@ class RealEtcdTest {
       throws Exception {
     try (InputStream in = Files.newInputStream(snapshot);
         OutputStream out = Files.newOutputStream(stored)) {
-      Backup.Order order =
-          new Backup.Order(
+      BackupEncoder.Order order =
+          new BackupEncoder.Order(
               SampleSnapshots.NAME,
               form,
               SampleSnapshots.KEY,
               OptionalLong.of(Files.size(snapshot)));
-      new Backup(SampleSnapshots.CIPHER, 2).run(order, in, out, ByteListener.NONE);
+      new BackupEncoder(SampleSnapshots.CIPHER, 2).run(order, in, out, ByteListener.NONE);
     }
     try (InputStream in = Files.newInputStream(stored);
         OutputStream out = Files.newOutputStream(back)) {

@@ -33,7 +33,7 @@ class RoundTripTest {
     AtomicLong out = new AtomicLong();
 
     Report written =
-        new Backup(SampleSnapshots.CIPHER, 2)
+        new BackupEncoder(SampleSnapshots.CIPHER, 2)
             .run(
                 SampleSnapshots.order(form, snapshot.length),
                 new ByteArrayInputStream(snapshot),

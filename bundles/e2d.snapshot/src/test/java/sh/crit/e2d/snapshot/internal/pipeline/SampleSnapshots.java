@@ -113,13 +113,13 @@ public final class SampleSnapshots {
     return snapshot;
   }
 
-  static Backup.Order order(BackupFormat form, long sourceBytes) {
-    return new Backup.Order(NAME, form, KEY, OptionalLong.of(sourceBytes));
+  static BackupEncoder.Order order(BackupFormat form, long sourceBytes) {
+    return new BackupEncoder.Order(NAME, form, KEY, OptionalLong.of(sourceBytes));
   }
 
   public static byte[] backup(BackupFormat form, byte[] snapshot) throws E2dException {
     ByteArrayOutputStream stored = new ByteArrayOutputStream();
-    new Backup(CIPHER, 2)
+    new BackupEncoder(CIPHER, 2)
         .run(
             order(form, snapshot.length),
             new ByteArrayInputStream(snapshot),

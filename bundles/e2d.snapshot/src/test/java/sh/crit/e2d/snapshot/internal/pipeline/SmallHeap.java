@@ -34,13 +34,13 @@ final class SmallHeap {
             () -> {
               try (OutputStream out = Channels.newOutputStream(pipe.sink());
                   InputStream source = new GeneratedSnapshot(bytes)) {
-                Backup.Order order =
-                    new Backup.Order(
+                BackupEncoder.Order order =
+                    new BackupEncoder.Order(
                         SampleSnapshots.NAME,
                         form,
                         SampleSnapshots.KEY,
                         OptionalLong.of(bytes + 32));
-                return new Backup(SampleSnapshots.CIPHER, 2)
+                return new BackupEncoder(SampleSnapshots.CIPHER, 2)
                     .run(order, source, out, ByteListener.NONE);
               }
             });

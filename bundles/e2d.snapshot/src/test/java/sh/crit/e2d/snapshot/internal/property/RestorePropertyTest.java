@@ -43,7 +43,7 @@ class RestorePropertyTest {
 
   @TempDir Path dir;
   private final JumpingClock clock = new JumpingClock();
-  private final List<Backup> backups = new ArrayList<>();
+  private final List<BackupEncoder> backups = new ArrayList<>();
   private final List<String> story = new ArrayList<>();
   private Random random;
   private boolean encrypted;
@@ -61,7 +61,7 @@ class RestorePropertyTest {
     ORDER
   }
 
-  private record Backup(String id, ClusterModel of, long revision, Users users) {}
+  private record BackupEncoder(String id, ClusterModel of, long revision, Users users) {}
 
   static LongStream seeds() {
     long first = Long.getLong("e2d.restore.seed", 1);
@@ -108,7 +108,7 @@ class RestorePropertyTest {
     model = clients.model;
     int usersChange = random.nextInt(4);
     for (int half = 0; half < 2; half++) {
-      backups.add(new Backup(node.backUp(), model, model.revision(), model.users()));
+      backups.add(new BackupEncoder(node.backUp(), model, model.revision(), model.users()));
       if (half == 0) {
         node.backups.start();
       }
@@ -148,7 +148,7 @@ class RestorePropertyTest {
       case PLAIN, ORDER -> {}
     }
     if (loss == Loss.ORDER) {
-      Backup chosen = backups.get(random.nextInt(random.nextBoolean() ? backups.size() : 1));
+      BackupEncoder chosen = backups.get(random.nextInt(random.nextBoolean() ? backups.size() : 1));
       story.add(chosen.id());
       check(node.prepare(chosen.id(), true), chosen.of(), chosen.revision());
       assertEquals(chosen.users(), node.client.users());
@@ -221,7 +221,7 @@ class RestorePropertyTest {
   /** Returns the names of the last chunks after the two backups of the lost cluster. */
   private Set<String> lastChunks(int count) throws IOException {
     Set<String> names = new TreeSet<>();
-    for (Backup backup : backups.subList(backups.size() - 2, backups.size())) {
+    for (BackupEncoder backup : backups.subList(backups.size() - 2, backups.size())) {
       String chain = "etcd.snapshot.deltas/" + backup.id() + "/";
       try (Stream<Path> chunks = Files.list(Files.createDirectories(store.resolve(chain)))) {
         chunks

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.snapshot.internal.NodeParts;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
@@ -88,8 +88,8 @@ class OffersTest {
         thrown.getMessage());
   }
 
-  private sh.crit.e2d.snapshot.internal.make.BackupSettings settings(String url) {
-    return new sh.crit.e2d.snapshot.internal.make.BackupSettings(
+  private sh.crit.e2d.snapshot.internal.config.BackupSettings settings(String url) {
+    return new sh.crit.e2d.snapshot.internal.config.BackupSettings(
         url,
         Duration.ofMinutes(5),
         new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),

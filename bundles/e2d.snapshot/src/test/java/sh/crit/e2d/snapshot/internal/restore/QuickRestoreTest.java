@@ -77,7 +77,7 @@ class QuickRestoreTest {
     alterUnusedByte();
     BackupReader reader = new BackupReader(SampleSnapshots.CIPHER, bench.caKey);
     try (Store store = bench.stores.open(bench.url())) {
-      Entry whole = new Catalog(store, new CatalogCache()).listing().newest().orElseThrow();
+      Entry whole = new Catalog(store, new CatalogCache()).listing().best().orElseThrow();
       StoredObject found = store.find(whole.object()).orElseThrow();
       Entry bare = Entry.foreign(whole.id(), found).describedBy(1, whole.stored().sha256());
 

@@ -8,16 +8,16 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
  * Repeated work on the store, which another thread can interrupt when it makes no progress. One
- * turn at a time.
+ * call at a time.
  */
-public final class StoreTurns {
+public final class StoreWatchdog {
   private final KnownStore known;
   private final Timing timing;
   private Optional<Thread> thread = Optional.empty();
   private boolean interrupted;
   private volatile Duration heard = Duration.ZERO;
 
-  public StoreTurns(KnownStore known, Timing timing) {
+  public StoreWatchdog(KnownStore known, Timing timing) {
     this.known = known;
     this.timing = timing;
   }
@@ -36,11 +36,11 @@ public final class StoreTurns {
     heard = timing.elapsed().plus(silence);
   }
 
-  public interface Turn<T, E extends Exception> {
+  public interface Work<T, E extends Exception> {
     T run() throws E;
   }
 
-  public <T, E extends Exception> T turn(Turn<T, E> work) throws E {
+  public <T, E extends Exception> T watch(Work<T, E> work) throws E {
     heard(Duration.ZERO);
     synchronized (this) {
       thread = Optional.of(Thread.currentThread());
@@ -52,7 +52,7 @@ public final class StoreTurns {
     }
   }
 
-  /** The interrupt was meant for the turn, and must not reach what its thread does next. */
+  /** The interrupt was meant for the work, and must not reach what its thread does next. */
   private synchronized void end() {
     thread = Optional.empty();
     if (interrupted) {
@@ -61,12 +61,12 @@ public final class StoreTurns {
     }
   }
 
-  /** Whether the running turn was interrupted for its silence. */
+  /** Whether the running work was interrupted for its silence. */
   public synchronized boolean wasInterrupted() {
     return interrupted;
   }
 
-  /** Whether a turn is running, and has made no progress for that long. */
+  /** Whether work is running, and has made no progress for that long. */
   public synchronized boolean isSilent(Duration time) {
     return thread.isPresent() && timing.elapsed().minus(heard).compareTo(time) > 0;
   }

@@ -1,9 +1,7 @@
-package sh.crit.e2d.snapshot.internal;
+package sh.crit.e2d.snapshot.internal.store;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.snapshot.internal.store.Disks;
-import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;

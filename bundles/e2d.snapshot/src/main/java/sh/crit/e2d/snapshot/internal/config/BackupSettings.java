@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.make;
+package sh.crit.e2d.snapshot.internal.config;
 
 import java.nio.file.Path;
 import java.time.Duration;

@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.crypto.UnusableObjectException;
  *
  * <p>Safe for several threads.
  */
-public record Backup(SnapshotCipher cipher, int cores) {
+public record BackupEncoder(SnapshotCipher cipher, int cores) {
   private static final String OPERATION = "snapshot.write";
 
   /**

@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.make;
+package sh.crit.e2d.snapshot.internal.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,7 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.snapshot.internal.make.BackupSettings.SnapshotConfig;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
