@@ -25,6 +25,7 @@ import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
@@ -36,7 +37,6 @@ import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -194,9 +194,9 @@ public final class PastBench implements AutoCloseable {
                 new Chains(chunks),
                 chunks,
                 ago.isZero() ? client.changes() : earlierChanges(),
-                new OwnMember(client.cluster(), client.content(), etcd.clientUrl, () -> "")),
+                new OwnMember(client.cluster(), client.content(), () -> etcd.clientUrl, () -> "")),
             Instant::now,
-            () -> {},
+            cause -> {},
             (reach, problem) -> {});
     long wanted = revision();
     await()

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ public final class Catalog implements AutoCloseable {
   private final Store store;
   private final BackupObjectNames names;
   private final CatalogCache cache;
+  private final Supplier<Viewpoint> viewpoint;
   private final Published published;
   private final Sidecar sidecar;
   private volatile CheckListener checks = (base, chunks) -> chunk -> {};
@@ -52,6 +54,11 @@ public final class Catalog implements AutoCloseable {
    * @param cache of this store; may be reused when the store is opened again
    */
   public Catalog(Store store, CatalogCache cache) {
+    this(store, cache, () -> Viewpoint.NONE);
+  }
+
+  public Catalog(Store store, CatalogCache cache, Supplier<Viewpoint> viewpoint) {
+    this.viewpoint = viewpoint;
     this.store = store;
     this.names = new BackupObjectNames(store.newest());
     this.cache = cache;
@@ -63,21 +70,8 @@ public final class Catalog implements AutoCloseable {
     return names;
   }
 
-  /** See {@link Listing#left}. */
-  public long left() {
-    return cache.left();
-  }
-
-  /** Notes that the cluster lacks some of what this backup and its changes hold of it. */
-  public void leave(Entry backup) {
-    if (!backup.origin().timeline().diverged()) {
-      cache.leave(backup.origin().timeline().number());
-    }
-  }
-
-  /** Takes {@link #leave} back. */
-  public void stay() {
-    cache.leave(0);
+  Viewpoint viewpoint() {
+    return viewpoint.get();
   }
 
   public CheckListener checks() {
@@ -157,7 +151,7 @@ public final class Catalog implements AutoCloseable {
         orphans.add(object);
       }
     }
-    return new Listing(there, all, broken, orphans, cache.left());
+    return new Listing(there, all, broken, orphans, viewpoint());
   }
 
   private boolean isLeftNote(StoredObject object, Map<String, StoredObject> history) {

@@ -24,17 +24,6 @@ public final class CatalogCache {
   private final Map<Key, Read> sidecars = new ConcurrentHashMap<>();
   private final Map<Key, String> contents = new ConcurrentHashMap<>();
 
-  private volatile long left;
-
-  /** See {@link Listing#left}. */
-  public long left() {
-    return left;
-  }
-
-  public void leave(long timeline) {
-    left = timeline;
-  }
-
   Optional<Read> sidecar(StoredObject object) {
     return Optional.ofNullable(sidecars.get(Key.of(object)));
   }

@@ -21,14 +21,14 @@ import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
  * @param entries all backups of the history, latest first
  * @param broken problems with others, one line each
  * @param orphans objects without a sidecar: incomplete, or left by a failure
- * @param left the timeline that this node's cluster does not continue although it has its ID; or 0
+ * @param viewpoint of the cluster that reads the store
  */
 public record Listing(
     Optional<StoredObject> published,
     List<Entry> entries,
     List<String> broken,
     List<StoredObject> orphans,
-    long left) {
+    Viewpoint viewpoint) {
   private static final Duration SHARED = Duration.ofDays(1);
 
   /** Orders the preferred backup last. */
@@ -88,9 +88,17 @@ public record Listing(
                     .max(Comparator.comparingLong(e -> e.origin().index())));
   }
 
-  /** The same content for a cluster that has left this timeline; 0 for none. */
-  public Listing leaving(long timeline) {
-    return new Listing(published, entries, broken, orphans, timeline);
+  public Listing seenFrom(Viewpoint other) {
+    return new Listing(published, entries, broken, orphans, other);
+  }
+
+  public Listing with(List<Entry> others) {
+    return new Listing(published, others, broken, orphans, viewpoint);
+  }
+
+  /** Returns the number of the head's timeline; 0 without a head. */
+  public long timeline() {
+    return head().map(e -> e.origin().timeline().number()).orElse(0L);
   }
 
   /** Returns the best backup of the highest timeline, unless another program has made it. */
@@ -159,7 +167,9 @@ public record Listing(
   public Optional<Entry> headOf(long clusterId) {
     Optional<Entry> head = head().filter(e -> e.origin().clusterId() == clusterId);
     if (head.isPresent()) {
-      return left != 0 && head.get().origin().timeline().number() == left ? divergedHead() : head;
+      return viewpoint.divergedFrom() != 0 && viewpoint.divergedFrom() == timeline()
+          ? divergedHead()
+          : head;
     }
     return entries.stream().filter(e -> e.origin().clusterId() == clusterId).max(BY_TIMELINE);
   }

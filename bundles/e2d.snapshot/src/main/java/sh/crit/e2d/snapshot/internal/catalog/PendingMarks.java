@@ -105,8 +105,7 @@ public final class PendingMarks {
     }
     List<Entry> entries =
         listing.entries().stream().map(e -> marked.getOrDefault(e.id(), e)).toList();
-    return new Listing(
-        listing.published(), entries, listing.broken(), listing.orphans(), listing.left());
+    return listing.with(entries);
   }
 
   /** Writes the marks that the store does not have yet. */

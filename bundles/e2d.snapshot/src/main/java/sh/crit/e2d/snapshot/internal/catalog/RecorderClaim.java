@@ -15,8 +15,8 @@ public record RecorderClaim(Catalog catalog, long clusterId) {
   /** Returns the name of the object. */
   public String name() {
     // A cluster that has left the history of its ID needs a recorder of its own.
-    String apart = catalog.left() == 0 ? "" : "-apart";
-    return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + apart + ".txt";
+    String suffix = catalog.viewpoint().divergedFrom() == 0 ? "" : "-apart";
+    return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + suffix + ".txt";
   }
 
   public Optional<StoredObject> find() throws E2dException {

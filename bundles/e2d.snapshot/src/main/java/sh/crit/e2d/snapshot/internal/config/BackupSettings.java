@@ -213,11 +213,6 @@ public record BackupSettings(
         ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, key + ": '" + value + "' " + what);
   }
 
-  /** The command with which an operator goes back to a state. */
-  public String restoreCommand(String state) {
-    return companion ? "e2d snapshot export " + state + " --file FILE" : "e2d restore " + state;
-  }
-
   /** Whether the store is a folder, so that each node may have its own. */
   public boolean isFolder() {
     return url.startsWith("file:");

@@ -10,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**
  * Requests the backups that the recorder needs, with growing pauses if they do not help. One thread
@@ -24,35 +25,30 @@ final class BackupRequests {
   private final InstantSource clock;
   private final ChainRecording.RecentTimes times;
   private final AwaitedBackup waiting;
-  private final Runnable backupWanted;
+  private final Consumer<BackupCause> backupWanted;
   private final Consumer<String> problem;
   private Optional<RetryPause> pause = Optional.empty();
   private Optional<RetryPause> firstWanted = Optional.empty();
   private OptionalLong firstSeen = OptionalLong.empty();
-  private volatile Runnable firstBackup;
   private Instant seen = Instant.EPOCH;
 
   BackupRequests(
       InstantSource clock,
       ChainRecording.RecentTimes times,
       AwaitedBackup waiting,
-      Runnable backupWanted,
+      Consumer<BackupCause> backupWanted,
       Consumer<String> problem) {
     this.clock = clock;
     this.times = times;
     this.waiting = waiting;
     this.backupWanted = backupWanted;
-    this.firstBackup = backupWanted;
+
     this.problem = problem;
   }
 
-  void requestFirstBy(Runnable request) {
-    firstBackup = request;
-  }
-
   /** Requests a backup while the recording goes on. */
-  void want() {
-    backupWanted.run();
+  void want(BackupCause cause) {
+    backupWanted.accept(cause);
   }
 
   /**
@@ -73,7 +69,7 @@ final class BackupRequests {
       LOG.info("requesting a first backup of this cluster, so that changes can be recorded");
       times.clear();
       waiting.start();
-      firstBackup.run();
+      backupWanted.accept(BackupCause.FIRST_BACKUP);
     }
     problem.accept(BackupState.FIRST_BACKUP_AWAITED);
   }
@@ -95,7 +91,7 @@ final class BackupRequests {
     try {
       waiting.start();
     } finally {
-      (again ? firstBackup : backupWanted).run();
+      backupWanted.accept(again ? BackupCause.CHANGES_STILL_BROKEN : BackupCause.CHANGES_BROKEN);
     }
   }
 

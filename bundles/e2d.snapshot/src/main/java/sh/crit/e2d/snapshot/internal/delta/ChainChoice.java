@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -14,6 +15,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
@@ -96,14 +98,15 @@ final class ChainChoice {
   }
 
   /** Returns a watch for a chain, which asks etcd for as few past changes as possible. */
-  ChainWatch open(Catalog catalog, Listing listing, Chain chain) throws E2dException {
+  ChainWatch open(Catalog catalog, Listing listing, Chain chain, Consumer<Entry> rollback)
+      throws E2dException {
     ChainRecording newest = ends.recording(catalog, chain);
     Optional<ChainWatch> kept = waiting.takeFor(chain.base());
     if (kept.isPresent()) {
       kept.get().switchTo(newest);
       return kept.get();
     }
-    ends.requireSameHistory(catalog, chain);
+    ends.requireSameHistory(chain, rollback);
     Optional<Chain> former =
         ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
     if (former.isPresent()) {
@@ -190,10 +193,10 @@ final class ChainChoice {
     if (stored.length() != current.chunks()) {
       return false;
     }
-    if (stored.chunks().size() >= MAX_OBJECTS
-        || stored.length() >= MAX_ORIGINALS
-        || sources.chunks().hasOtherFormThan(newest)) {
-      requests.want();
+    if (stored.chunks().size() >= MAX_OBJECTS || stored.length() >= MAX_ORIGINALS) {
+      requests.want(BackupCause.CHAIN_TOO_LONG);
+    } else if (sources.chunks().hasOtherFormThan(newest)) {
+      requests.want(BackupCause.FORMAT_CHANGED);
     }
     return true;
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -80,7 +81,7 @@ record ChainEnds(Recorder.Sources sources) {
   }
 
   /** Checks that the cluster continues the history of the chain. */
-  void requireSameHistory(Catalog catalog, Chain chain) throws E2dException {
+  void requireSameHistory(Chain chain, Consumer<Entry> rollback) throws E2dException {
     EtcdCluster.MemberStatus now = sources.member().status();
     if (now.revision() < chain.reach()) {
       // A new leader may not have applied all committed entries.
@@ -90,7 +91,7 @@ record ChainEnds(Recorder.Sources sources) {
     if (now.revision() < chain.reach()) {
       // By the next backup, new writes may hide that.
       if (now.clusterId() == chain.base().origin().clusterId()) {
-        catalog.leave(chain.base());
+        rollback.accept(chain.base());
       }
       throw ChainRecording.gap(
           chain.base(), chain.reach(), "etcd is only at revision " + now.revision());

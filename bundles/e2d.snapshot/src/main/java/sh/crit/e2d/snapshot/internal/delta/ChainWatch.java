@@ -159,7 +159,7 @@ final class ChainWatch implements AutoCloseable {
     return !earlierBackups.contains(backup.id())
         && backup.sameCluster(chain.base())
         && backup.origin().revision() >= first.revision()
-        && (backup.origin().node().equals(member.node().get())
+        && (backup.origin().node().equals(member.node())
             || member.lineage(backup, member.status().version()) != OwnMember.Lineage.OTHER);
   }
 

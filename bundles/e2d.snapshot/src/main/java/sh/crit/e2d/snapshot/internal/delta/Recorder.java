@@ -16,6 +16,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 
@@ -60,6 +61,7 @@ public final class Recorder {
   private boolean takesOver; // from another node, and has stored nothing yet
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
+  private volatile Consumer<Entry> rollback = backup -> {};
   private volatile BooleanSupplier contradicted = () -> false;
   private String storedAfter = ""; // the backup of the last report
   private long storedUpTo;
@@ -87,7 +89,7 @@ public final class Recorder {
       Duration interval,
       Sources sources,
       InstantSource clock,
-      Runnable backupWanted,
+      Consumer<BackupCause> backupWanted,
       BiConsumer<String, String> listener) {
     this.interval = interval;
     this.sources = sources;
@@ -105,9 +107,9 @@ public final class Recorder {
     this.loss = listener;
   }
 
-  /** Requests a first backup in another way, because one that has begun serves too. Any thread. */
-  public void requestFirstBy(Runnable request) {
-    requests.requestFirstBy(request);
+  /** Reports each backup whose writes or changes the cluster lacks. Any thread. */
+  public void onRollback(Consumer<Entry> listener) {
+    this.rollback = listener;
   }
 
   /** Makes a turn store nothing if the member has turned out to differ during it. Any thread. */
@@ -168,7 +170,7 @@ public final class Recorder {
       session.ifPresent(watch -> choice.abandon(watch.chain().base().id()));
       endSession();
     }
-    String url = sources.member().url().get();
+    String url = sources.member().url();
     if (!url.equals(watched)) {
       // A watch of a machine that is lost would only be silent.
       watched = url;
@@ -217,14 +219,14 @@ public final class Recorder {
       beginning = base.get().id();
       Chain chain = ends.whole(catalog, base.get());
       noticeLoss(chain);
-      session = Optional.of(choice.open(catalog, listing, chain));
+      session = Optional.of(choice.open(catalog, listing, chain, rollback));
       reach.reached(session.get().restorable().stored());
       if (takesOver) {
         // These changes have waited already, and this node may not lead for a whole interval.
         flush(sources.member().status().revision());
       }
       if (sources.chunks().hasOtherFormThan(base.get())) {
-        requests.want();
+        requests.want(BackupCause.FORMAT_CHANGED);
       }
       if (lastProblem.isEmpty()) {
         LOG.info("recording changes after revision {} of backup {}", chain.reach(), beginning);
@@ -245,6 +247,7 @@ public final class Recorder {
       storedAfter = "";
       LOG.warn("{}", what);
       loss.accept(what);
+      requests.want(BackupCause.CHANGES_BROKEN);
     }
   }
 
@@ -300,11 +303,9 @@ public final class Recorder {
       if (watch.next().isEmpty()
           && watch.chain().hasDiverged()
           && !watch.chain().base().hasSuspectChanges()) {
-        try (Catalog catalog = sources.store().open()) {
-          catalog.leave(watch.chain().base());
-        }
+        rollback.accept(watch.chain().base());
       }
-      if (!sources.member().fixed()
+      if (sources.member().mayVanish()
           && Failures.isOfEtcd(e)
           && watch.isDue()
           && !Thread.currentThread().isInterrupted()) {

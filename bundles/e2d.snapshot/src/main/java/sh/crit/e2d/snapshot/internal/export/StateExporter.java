@@ -35,6 +35,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
+import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
@@ -91,7 +92,7 @@ public record StateExporter(
     Path target = to.toAbsolutePath().normalize();
     Unpacker.requireNew(target, "file");
     Unpacker.deleteLeftovers(target);
-    Listing listing = catalog.confirmedListing().leaving(0);
+    Listing listing = catalog.confirmedListing().seenFrom(Viewpoint.NONE);
     try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
       Optional<Origin> running = users.running();
       if (id.isEmpty()) {

@@ -1,8 +1,5 @@
 package sh.crit.e2d.snapshot.internal.make;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -22,6 +19,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -29,15 +27,14 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
-import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;
+import sh.crit.e2d.snapshot.internal.owner.HistoryTracker;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
-import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Makes a backup of the member, reads it back and adds it to the catalog. It does so whatever else
@@ -47,9 +44,6 @@ import sh.crit.e2d.spi.storage.Store;
  */
 public final class BackupMaker {
   private static final Logger LOG = LoggerFactory.getLogger(BackupMaker.class);
-
-  /** An earlier e2d takes the store from a cluster that has made no backup for a day. */
-  private static final Duration LIFE = Duration.ofHours(12);
 
   /** Words of the incident that a cluster has gone back. */
   public static final String OLDER_DATA = "continues from older data than was backed up";
@@ -62,15 +56,16 @@ public final class BackupMaker {
   private final BackupWriter writer;
   private final BackupReader reader;
   private final Publisher publisher;
-  private final OtherHistory otherHistory;
-  private final FullBackupRule rule;
+  private final BackupNeed need;
   private final InstantSource clock;
   private final IntSupplier random;
-  private volatile LongConsumer begins = revision -> {};
+  private final HistoryTracker history;
+  private final LongConsumer begins;
   private Optional<Comparison> lastComparison = Optional.empty();
 
   /**
    * @param random random numbers, for IDs
+   * @param begins is told the revision of each backup that begins
    */
   public BackupMaker(
       BackupSettings settings,
@@ -80,7 +75,8 @@ public final class BackupMaker {
       SnapshotCipher cipher,
       int cores,
       InstantSource clock,
-      IntSupplier random) {
+      IntSupplier random,
+      LongConsumer begins) {
     this.settings = settings;
     this.owner = owner;
     this.member = majority.member();
@@ -89,26 +85,11 @@ public final class BackupMaker {
     this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
-    this.otherHistory = new OtherHistory(settings, member, points, clock);
-    this.rule = new FullBackupRule(settings, member, clock);
+    this.history = owner.history();
+    this.begins = begins;
+    this.need = new BackupNeed(settings, member, clock);
     this.clock = clock;
     this.random = random;
-  }
-
-  /** Tells a listener the revision of each backup that begins. */
-  public void onBegin(LongConsumer listener) {
-    begins = listener;
-  }
-
-  /** Why a backup is made. */
-  public enum Occasion {
-    /** Only if the last backup and the changes after it no longer do. */
-    IF_DUE,
-    SCHEDULED,
-    /** Somebody wants one, or is about to change the cluster. */
-    ORDERED,
-    /** An operator wants restores to use this cluster. */
-    REPLACING
   }
 
   /**
@@ -134,51 +115,53 @@ public final class BackupMaker {
    *
    * @param before the content of the store, read before the member is asked
    */
-  public Made make(Catalog catalog, Listing before, Occasion occasion, Consumer<String> progress)
+  public Made make(Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
       throws E2dException {
     EtcdCluster.MemberStatus source = member.status();
     majority.requireUncontradicted(source.memberId());
 
-    if (catalog.left() != 0 && before.divergedHead().isEmpty() && majority.findsDifference()) {
-      // One damaged member does not show that the cluster has gone back.
-      catalog.stay();
+    if (history.isDiverged() && before.divergedHead().isEmpty() && majority.findsDifference()) {
+      history.reportDamagedMember();
     }
     StoreOwner.Side side =
-        owner.side(catalog, before, member.origin(), occasion == Occasion.REPLACING, this::marker);
+        owner.side(
+            catalog, before, member.origin(), cause == BackupCause.REPLACE_NEWER, this::marker);
     // Another node may have begun a timeline while the owner was asked.
-    Listing listing = side == StoreOwner.Side.CONTINUES ? before.leaving(0) : catalog.listing();
-    Made made = carryOut(catalog, listing, new Task(occasion, side, source), progress);
+    Listing listing =
+        side == StoreOwner.Side.CONTINUES ? before.seenFrom(Viewpoint.NONE) : catalog.listing();
+    Made made = carryOut(catalog, listing, new Task(cause, side, source), progress);
     if (made.fresh() && listing.entries().stream().noneMatch(made.entry()::sameTimeline)) {
       owner.begun(catalog, made.entry().origin(), this::marker);
     }
     return made;
   }
 
-  private record Task(Occasion occasion, StoreOwner.Side side, EtcdCluster.MemberStatus source) {}
+  private record Task(BackupCause cause, StoreOwner.Side side, EtcdCluster.MemberStatus source) {
+    boolean replaces() {
+      return cause == BackupCause.REPLACE_NEWER;
+    }
+  }
 
   private Made carryOut(Catalog catalog, Listing before, Task task, Consumer<String> progress)
       throws E2dException {
-    Occasion occasion = task.occasion();
-    boolean replacing = occasion == Occasion.REPLACING;
     EtcdCluster.MemberStatus source = task.source();
     Optional<Entry> own = before.headOf(source.clusterId());
     Optional<Chain> chain =
         own.isPresent() ? points.readable(catalog, before, own.get(), true) : Optional.empty();
     long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
-    Optional<Entry> usable = usable(own);
+    Optional<BackupNeed.Last> last =
+        usable(own).map(e -> new BackupNeed.Last(e, chain, lineage(e, now)));
     long kept = RecoveredRevision.since(own, now, settings.files());
-    boolean rolledBack =
-        (kept < stored || hasOtherKeys(usable, now, source.memberId()))
-            && !majority.findsDifference();
-    Timeline timeline = timeline(catalog, before, task, now, rolledBack);
-    boolean fresh =
-        usable.filter(e -> e.origin().timeline().equals(timeline)).isEmpty()
-            || (occasion == Occasion.IF_DUE
-                ? isDue(before, chain, now)
-                : hasChanged(own.get(), now, occasion))
-            || rule.needsRightTime(before, chain)
-            || needsRenewal(catalog, before, own.get(), now);
+    boolean otherKeys =
+        last.filter(l -> l.keys() == OwnMember.Lineage.OTHER).isPresent()
+            && !majority.isUnconfirmable(own.get(), source.memberId());
+    boolean rolledBack = (kept < stored || otherKeys) && !majority.findsDifference();
+    Timeline timeline = timeline(before, task, now, rolledBack);
+    last = last.filter(l -> l.backup().origin().timeline().equals(timeline));
+    Optional<BackupCause> due = need.due(task.cause(), catalog, before, last, now);
+    due.ifPresent(cause -> LOG.info("a full backup is due, because {}", cause.reason()));
+    boolean fresh = due.isPresent();
     String incident =
         rolledBack && kept > 0 && !timeline.diverged()
             ? olderDataIncident(own.get(), stored, now)
@@ -195,12 +178,12 @@ public final class BackupMaker {
     warnOfDoubts(entry, progress);
     Optional<Instant> storedUntil =
         chain.filter(c -> !fresh && stored < now.revision()).flatMap(c -> c.time(stored));
-    return new Made(entry, fresh, publish(catalog, replacing, progress), incident, storedUntil);
+    return new Made(
+        entry, fresh, publish(catalog, task.replaces(), progress), incident, storedUntil);
   }
 
   /** Only an order or a recovery puts older data in place of what is stored. */
-  private Timeline timeline(
-      Catalog catalog, Listing before, Task task, Origin now, boolean rolledBack)
+  private Timeline timeline(Listing before, Task task, Origin now, boolean rolledBack)
       throws E2dException {
     if (now.clusterId() != task.source().clusterId()) {
       throw new E2dException(
@@ -209,23 +192,17 @@ public final class BackupMaker {
           settings.url(),
           "etcd has become another cluster while the backup began");
     }
-    boolean ordered = task.occasion() == Occasion.REPLACING;
+    boolean ordered = task.replaces();
     Optional<Entry> own = before.headOf(now.clusterId());
     boolean jumped =
-        own.filter(
-                last ->
-                    settings.companion()
-                        ? now.revision() - last.origin().revision()
-                            > now.index() + CompanionHistory.UNLOGGED
-                        : now.hasJumpedSince(last.origin()))
-            .isPresent();
+        own.filter(last -> history.witness().hasJumped(last.origin(), now)).isPresent();
     if (task.side() == StoreOwner.Side.DIVERGED) {
       return NextTimeline.diverged(before, now, rolledBack || jumped);
     }
     Optional<Entry> head = own.filter(last -> own.equals(before.head()) && !jumped);
     if (head.isPresent() && rolledBack && !ordered) {
-      catalog.leave(head.get());
-      return NextTimeline.diverged(before.leaving(catalog.left()), now, true);
+      history.reportRollback(head.get());
+      return NextTimeline.diverged(before.seenFrom(history.viewpoint()), now, true);
     }
     Optional<Timeline> held =
         head.map(last -> last.origin().timeline()).filter(t -> t.isWritten() && !rolledBack);
@@ -241,48 +218,6 @@ public final class BackupMaker {
       LOG.warn("the change of users and roles is not noted in the store: {}", e.getMessage());
     }
     return now;
-  }
-
-  private boolean hasOtherKeys(Optional<Entry> last, Origin now, long memberId)
-      throws E2dException {
-    return last.filter(e -> isAtRevisionOf(e, now, OwnMember.Lineage.OTHER)).isPresent()
-        && !majority.isUnconfirmable(last.get(), memberId);
-  }
-
-  private boolean isAtRevisionOf(Entry last, Origin now, OwnMember.Lineage history) {
-    return last.origin().revision() == now.revision() && lineage(last, now) == history;
-  }
-
-  private boolean hasChanged(Entry last, Origin now, Occasion occasion) {
-    return !isAtRevisionOf(last, now, OwnMember.Lineage.SAME)
-        || (occasion != Occasion.SCHEDULED && last.origin().index() != now.index());
-  }
-
-  private boolean isDue(Listing before, Optional<Chain> chain, Origin now) throws E2dException {
-    if (chain.isEmpty()
-        || now.revision() < chain.get().reach()
-        || isAtRevisionOf(chain.get().base(), now, OwnMember.Lineage.OTHER)) {
-      return true;
-    }
-    Optional<String> reason = rule.reason(before, chain.get(), now);
-    reason.ifPresent(why -> LOG.info("a full backup is due, because {}", why));
-    return reason.isPresent();
-  }
-
-  /** Whether a new backup is needed although no key may have changed. */
-  private boolean needsRenewal(Catalog catalog, Listing before, Entry last, Origin now)
-      throws E2dException {
-    if (last.origin().lacksAuth(now.authVersion())) {
-      LOG.info("a full backup is due, because the last one may have other users or roles");
-      return true;
-    }
-    if (last.origin().hasOtherEtcd(now.etcdVersion())) {
-      LOG.info("a full backup is due, because the last one is of another version of etcd");
-      return true;
-    }
-    return last.newerVersion().isPresent()
-        || showsLife(before, last)
-        || !isThere(catalog.store(), last);
   }
 
   private static String damageIncident(Optional<Chain> chain, boolean replaced) {
@@ -301,25 +236,6 @@ public final class BackupMaker {
           "restores use another history in this store, not this backup; to change"
               + " that: e2d snapshot --replace-newer");
     }
-  }
-
-  /** Takes a listing that was made for the status. May be called during a backup. */
-  public void saw(Listing listing) {
-    owner.saw(listing);
-  }
-
-  /**
-   * Warns if a restore has continued this cluster without its data. May be called during a backup.
-   */
-  public Optional<String> otherHistory(Catalog catalog, Listing listing) {
-    return otherHistory.warning(catalog, listing);
-  }
-
-  /**
-   * Tells if this cluster or its best backup may hold wrong data. May be called during a backup.
-   */
-  public Optional<String> wrongData(Listing listing) {
-    return WrongData.problem(listing, this::marker, clock.instant());
   }
 
   private Entry reuse(Entry last, Origin now, Consumer<String> progress) {
@@ -356,6 +272,9 @@ public final class BackupMaker {
    * result is cached while it is valid.
    */
   private OwnMember.Lineage lineage(Entry backup, Origin now) {
+    if (backup.origin().revision() != now.revision()) {
+      return OwnMember.Lineage.UNKNOWN;
+    }
     if (lastComparison.filter(c -> c.holds(backup, now)).isEmpty()) {
       OwnMember.Lineage lineage = member.lineage(backup, now.etcdVersion());
       lastComparison = Optional.of(new Comparison(backup.id(), now, lineage));
@@ -363,34 +282,12 @@ public final class BackupMaker {
     return lastComparison.get().lineage();
   }
 
-  /**
-   * Whether the store still gives the backup out. S3 lists one that a lifecycle rule has archived
-   * like any other.
-   */
-  private static boolean isThere(Store store, Entry backup) throws E2dException {
-    try (InputStream in = store.read(backup.object(), 0)) {
-      return in.read() >= 0;
-    } catch (E2dException e) {
-      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.NOT_FOUND);
-      LOG.warn("{}; a new backup is made", e.getMessage());
-      return false;
-    } catch (IOException e) {
-      throw Failures.ofStore("snapshot.make", store.url(backup.object()), "cannot be read", e);
-    }
-  }
-
-  /** Whether a backup is only needed to show other clusters that this one still exists. */
-  private boolean showsLife(Listing before, Entry own) {
-    return own.time().isBefore(clock.instant().minus(LIFE))
-        && before.entries().stream()
-            .anyMatch(e -> e.origin().timeline().diverged() && !e.sameCluster(own));
-  }
-
   private String olderDataIncident(Entry own, long stored, Origin now) {
     String last = own.id() + (stored > own.origin().revision() ? "@" + stored : "");
     return ("this cluster is at revision %s and %s. The"
             + " backups reached revision %s, which stays in the history as %s. To go on with that instead: %s")
-        .formatted(now.revision(), OLDER_DATA, stored, last, settings.restoreCommand(last));
+        .formatted(
+            now.revision(), OLDER_DATA, stored, last, history.witness().restoreCommand(last));
   }
 
   /**

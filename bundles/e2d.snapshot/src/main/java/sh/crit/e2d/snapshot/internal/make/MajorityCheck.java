@@ -87,7 +87,7 @@ public record MajorityCheck(
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           "snapshot.make",
-          member.url().get(),
+          member.url(),
           "this member is not backed up, because its data differs from that of the majority; run e2d snapshot on another node");
     }
   }
@@ -112,7 +112,7 @@ public record MajorityCheck(
       throw new E2dException(
           ErrorCode.CANCELLED,
           "snapshot.make",
-          member.url().get(),
+          member.url(),
           "interrupted while the members were compared",
           e);
     }

@@ -43,7 +43,7 @@ final class NextTimeline {
    * @param rolledBack whether the cluster does not continue its own last backup either
    */
   static Timeline diverged(Listing listing, Origin now, boolean rolledBack) {
-    long current = listing.head().orElseThrow().origin().timeline().number();
+    long current = listing.timeline();
     Optional<Timeline> own = listing.headOf(now.clusterId()).map(e -> e.origin().timeline());
     long number =
         Math.max(

@@ -16,22 +16,22 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
 
 /**
  * Notices that the cluster was restored from this store while its own data still existed, as when a
  * disk is back after a restore happened without it. Each of the two may have writes that the other
  * lacks, and only an operator can choose. Any thread.
  */
-final class OtherHistory {
+public final class OtherHistory {
   private static final Logger LOG = LoggerFactory.getLogger(OtherHistory.class);
 
   /** How long it is reported after this cluster has taken the store back. */
   private static final Duration TOLD = Duration.ofDays(1);
 
-  private final BackupSettings settings;
+  private final HistoryWitness witness;
   private final OwnMember member;
   private final Points points;
   private final InstantSource clock;
@@ -39,15 +39,16 @@ final class OtherHistory {
   /** The last state after each such backup, because finding it reads all changes. */
   private final Map<String, String> ends = new ConcurrentHashMap<>();
 
-  OtherHistory(BackupSettings settings, OwnMember member, Points points, InstantSource clock) {
-    this.settings = settings;
+  public OtherHistory(
+      HistoryWitness witness, OwnMember member, Points points, InstantSource clock) {
+    this.witness = witness;
     this.member = member;
     this.points = points;
     this.clock = clock;
   }
 
   /** The warning in one line; empty if there is none, or if no etcd answers here. */
-  Optional<String> warning(Catalog catalog, Listing listing) {
+  public Optional<String> warning(Catalog catalog, Listing listing) {
     if (listing.entries().stream().allMatch(e -> e.origin().timeline().follows() == 0)) {
       return Optional.empty();
     }
@@ -69,7 +70,7 @@ final class OtherHistory {
                         + " day after this cluster's next backup")
                     .formatted(
                         HexId.format(other.origin().clusterId()),
-                        settings.restoreCommand(end(catalog, listing, other))));
+                        witness.restoreCommand(end(catalog, listing, other))));
   }
 
   /** The last backup of the clusters that were restored from this one, also through others. */

@@ -96,7 +96,7 @@ public record RemainsKeeper(
           != RestoreTrace.NONE) {
         throw refusal("another cluster is being restored from the store");
       }
-      full.make(catalog, listing, member, sources.member().node().get());
+      full.make(catalog, listing, member, sources.member().node());
       listing = listing(catalog);
     }
     if (listing.headOf(at.clusterId()).filter(e -> e.origin().timeline().diverged()).isPresent()) {

@@ -15,14 +15,14 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * Notices that a backup which the other members have contradicted was restored, or would be. Both
  * facts are stored, so every node knows them, also after a restart.
  */
-final class WrongData {
+public final class WrongData {
   private static final Logger LOG = LoggerFactory.getLogger(WrongData.class);
   private static final Duration TOLD = Duration.ofDays(1);
 
   private WrongData() {}
 
   /** Returns the problem in one line, if there is one. */
-  static Optional<String> problem(
+  public static Optional<String> problem(
       Listing listing, Failures.Attempt<Optional<RestoreMarker>> marker, Instant now) {
     if (listing.entries().stream().noneMatch(Entry::isContradicted)) {
       return Optional.empty();

@@ -38,7 +38,7 @@ public record MemberUsers(OwnMember member, Path database) {
 
   /** Adds the version that the member has with that state. */
   public Origin addTo(Origin state) {
-    long told = member.askAuthVersion(member.url().get(), 0);
+    long told = member.askAuthVersion(member.url(), 0);
     long version = told != 0 ? told : versionAfter(state.revision(), state.index());
     return version == 0 ? state : state.withAuth(version);
   }

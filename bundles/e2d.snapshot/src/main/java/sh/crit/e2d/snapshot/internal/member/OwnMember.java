@@ -20,22 +20,10 @@ import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 /**
  * The source of backups and changes: the node's own member, or the one that a companion reads now.
  * Safe for several threads.
- *
- * @param url its client URL, empty while there is none
- * @param fixed whether that is always the same
- * @param node the name of this node, empty while unknown
  */
-public record OwnMember(
-    EtcdCluster cluster,
-    EtcdContent content,
-    Supplier<String> url,
-    boolean fixed,
-    Supplier<String> node) {
+public class OwnMember {
   private static final Logger LOG = LoggerFactory.getLogger(OwnMember.class);
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
-
-  /** Changes wait for this answer before they are stored. */
-  private static final Duration USERS_DEADLINE = Duration.ofSeconds(3);
+  static final Duration DEADLINE = Duration.ofSeconds(10);
 
   /**
    * The largest database that is hashed. A member applies no write and renews no lease while it
@@ -48,10 +36,45 @@ public record OwnMember(
 
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
-  /** The member of a node that runs it. */
+  private final EtcdCluster cluster;
+  private final EtcdContent content;
+  private final Supplier<String> url;
+  private final Supplier<String> node;
+
   public OwnMember(
-      EtcdCluster cluster, EtcdContent content, String endpoint, Supplier<String> node) {
-    this(cluster, content, () -> endpoint, true, node);
+      EtcdCluster cluster, EtcdContent content, Supplier<String> url, Supplier<String> node) {
+    this.cluster = cluster;
+    this.content = content;
+    this.url = url;
+    this.node = node;
+  }
+
+  public EtcdCluster cluster() {
+    return cluster;
+  }
+
+  public EtcdContent content() {
+    return content;
+  }
+
+  /** Its client URL, which is empty while there is none. */
+  public String url() {
+    return url.get();
+  }
+
+  /** The name of this node, which is empty while it is unknown. */
+  public String node() {
+    return node.get();
+  }
+
+  /** Whether its data may be gone when it stops, without any node storing that first. */
+  public boolean mayVanish() {
+    return false;
+  }
+
+  /** Whether this is the directory of its log. */
+  public boolean hasLogAt(Path directory) {
+    return true;
   }
 
   /** Whether a member has the history from which a backup of its cluster was taken. */
@@ -141,14 +164,7 @@ public record OwnMember(
    * @param admitted a version with which etcd has let this node in; 0 for none
    */
   public long askAuthVersion(String source, long admitted) {
-    try {
-      return fixed || source.isEmpty() ? 0 : content.askAuthVersion(source, USERS_DEADLINE);
-    } catch (E2dException e) {
-      LOG.debug("{} does not tell of its users and roles", source, e);
-      // A refusal proves at least the next version that has authentication enabled, which is even.
-      boolean changed = admitted != 0 && e.code() == ErrorCode.PRECONDITION_FAILED;
-      return changed ? admitted + 2 - admitted % 2 : 0;
-    }
+    return 0;
   }
 
   long readAuthVersion(Path database) {
@@ -254,16 +270,6 @@ public record OwnMember(
    * Opens a snapshot that includes a state, which a companion may have heard from another member.
    */
   public EtcdContent.Snapshot snapshot(String source, Origin state) throws E2dException {
-    if (!fixed) {
-      EtcdCluster.MemberStatus now = cluster.status(source, DEADLINE);
-      if (now.clusterId() != state.clusterId() || now.revision() < state.revision()) {
-        throw new E2dException(
-            ErrorCode.REFUSED_FOR_NOW,
-            "etcd.snapshot",
-            source,
-            source + " lacks revision " + state.revision() + ", at which the backup has begun");
-      }
-    }
     return content.snapshot(source, SILENCE);
   }
 }

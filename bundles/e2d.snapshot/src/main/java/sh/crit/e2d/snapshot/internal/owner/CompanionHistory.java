@@ -14,31 +14,39 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.Party;
 
 /**
  * Tells whether a companion's etcd continues the history that restores use. Its ID does not,
  * because etcd derives that from the addresses of the founders. A cluster that has gone back soon
  * reaches its former revision again, so the answer is kept in a file. One thread at a time.
  */
-public final class CompanionHistory {
+public final class CompanionHistory implements HistoryWitness {
   private static final Logger LOG = LoggerFactory.getLogger(CompanionHistory.class);
 
   /** More revisions than a cluster makes between the readings of its index and its revision. */
-  public static final long UNLOGGED = 500_000;
+  static final long UNLOGGED = 500_000;
 
   private final Path file;
   private final OwnMember member;
+  private final ChunkStore chunks;
   private Known known;
+  private Origin seen = Origin.UNKNOWN;
   private List<Object> comparedAt = List.of();
   private OwnMember.Lineage compared = OwnMember.Lineage.UNKNOWN;
 
@@ -66,8 +74,9 @@ public final class CompanionHistory {
     }
   }
 
-  public CompanionHistory(NodeFiles files, OwnMember member) {
-    this.file = files.companionHistory();
+  public CompanionHistory(Path file, OwnMember member, ChunkStore chunks) {
+    this.file = file;
+    this.chunks = chunks;
     this.member = member;
     this.known = load(file);
   }
@@ -85,52 +94,77 @@ public final class CompanionHistory {
     return HexId.format(backup.origin().clusterId()) + "/" + backup.origin().timeline().number();
   }
 
-  /** Whether the cluster has the ID of an owner of the store, but does not continue its history. */
-  boolean hasLeft(Listing listing, Origin seen) throws E2dException {
-    String cluster = HexId.format(seen.clusterId());
+  @Override
+  public Set<Evidence> examine(Listing listing, Party cluster, boolean reported)
+      throws E2dException {
+    seen = member.origin();
+    if (reported && !hasDivergedFrom(listing.head().orElseThrow())) {
+      note(listing.head().orElseThrow(), seen);
+    }
+    Optional<Entry> head = listing.lastOwnedBy(seen.clusterId());
+    Set<Evidence> found = head.isEmpty() ? Set.of() : compare(listing, head.get(), seen);
+    if (found.isEmpty() || hasDivergedFrom(head.get())) {
+      return found;
+    }
+    return member.catchUp()
+        ? compare(listing, head.get(), member.origin())
+        : Set.of(Evidence.MAY_LAG);
+  }
+
+  @Override
+  public Party remember(Listing listing, Party cluster, HistoryRelation decided)
+      throws E2dException {
+    String id = HexId.format(seen.clusterId());
     Optional<Entry> head = listing.lastOwnedBy(seen.clusterId());
     if (head.isEmpty()) {
       save(
           new Known(
-              cluster,
+              id,
               known.continued(),
               known.left(),
               known.leftAt(),
               known.leftTerm(),
               known.members()));
-      return false;
-    }
-    if (isOn(listing, head.get(), seen)) {
+    } else if (decided instanceof HistoryRelation.Diverged) {
+      note(head.get(), seen);
+    } else if (!(decided instanceof HistoryRelation.Unknown)) {
       // A wiped founder may be read for a moment before the changes show that it has gone back.
-      Set<Long> members = members();
-      save(
-          new Known(
-              cluster,
-              timeline(head.get()),
-              "",
-              0,
-              0,
-              known.members().containsAll(members) ? known.members() : members));
-      return false;
+      Set<Long> now = members();
+      Set<Long> members = known.members().containsAll(now) ? known.members() : now;
+      save(new Known(id, timeline(head.get()), "", 0, 0, members));
     }
-    // A member that lags, or is cut off, shows nothing.
-    if (!known.left().equals(timeline(head.get()))
-        && (!member.catchUp() || isOn(listing, head.get(), member.origin()))) {
-      return false;
-    }
-    note(head.get(), seen);
-    return true;
+    return seen.party().leaving(decided.divergedFrom());
   }
 
-  /** Notes that the cluster does not continue a backup and its changes. */
-  void leave(Entry head, Origin now) throws E2dException {
-    if (!known.left().equals(timeline(head))) {
-      note(head, now);
-    }
+  @Override
+  public Claimant withOrigin(
+      Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
+    boolean exported = new ExportMarks(chunks, catalog).isOriginOf(listing, member.origin());
+    // Without a backup, nothing shows that the cluster continues a former owner with its ID.
+    Party party =
+        listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
+            ? me.party().leaving(listing.timeline())
+            : me.party();
+    return new Claimant(
+        party, me.role(), me.intent(), me.place(), new Claimant.Past(exported, exported, "", 0, 0));
+  }
+
+  @Override
+  public boolean hasJumped(Origin last, Origin now) {
+    return now.revision() - last.revision() > now.index() + UNLOGGED;
+  }
+
+  @Override
+  public String restoreCommand(String state) {
+    return "e2d snapshot export " + state + " --file FILE";
+  }
+
+  private boolean hasDivergedFrom(Entry head) {
+    return known.left().equals(timeline(head));
   }
 
   private void note(Entry head, Origin now) throws E2dException {
-    boolean again = known.left().equals(timeline(head));
+    boolean again = hasDivergedFrom(head);
     if (head.origin().clusterId() == now.clusterId()
         && (!again || known.leftAt() < head.origin().revision())) {
       Set<Long> missing = new HashSet<>(known.members());
@@ -146,23 +180,25 @@ public final class CompanionHistory {
     }
   }
 
-  private boolean isOn(Listing listing, Entry head, Origin now) throws E2dException {
+  private Set<Evidence> compare(Listing listing, Entry head, Origin now) throws E2dException {
     if (!goesOn(head.origin(), now) || lineage(head, now) == OwnMember.Lineage.OTHER) {
-      return false;
+      return Set.of(Evidence.CONTRADICTS_STORE);
     }
-    if (known.left().equals(timeline(head))) {
-      // The right disk is mounted again, or a member that was wiped has joined the others.
+    if (hasDivergedFrom(head)) {
       boolean leap = compared == OwnMember.Lineage.SAME || now.term() != known.leftTerm();
-      return (leap && head.origin().revision() > known.leftAt())
-          || !Collections.disjoint(known.members(), members());
+      boolean remounted = leap && head.origin().revision() > known.leftAt();
+      boolean rejoined = !Collections.disjoint(known.members(), members());
+      return remounted || rejoined
+          ? Set.of(Evidence.CONTRADICTED_BEFORE, Evidence.DATA_REPLACED)
+          : Set.of(Evidence.CONTRADICTED_BEFORE);
     }
-    return known.continued().equals(timeline(head))
-        || listing
-            .divergedHead()
-            .filter(head::sameCluster)
-            .map(Entry::origin)
-            .filter(apart -> apart.revision() > head.origin().revision() && goesOn(apart, now))
-            .isEmpty();
+    return listing
+        .divergedHead()
+        .filter(e -> head.sameCluster(e) && !known.continued().equals(timeline(head)))
+        .map(Entry::origin)
+        .filter(last -> last.revision() > head.origin().revision() && goesOn(last, now))
+        .map(any -> Set.of(Evidence.OWN_DIVERGED_BACKUP))
+        .orElse(Set.of());
   }
 
   /** A restore begins a new log, and each revision takes an entry of the log. */
@@ -189,11 +225,14 @@ public final class CompanionHistory {
     return member.members().stream().map(Member::id).collect(Collectors.toSet());
   }
 
-  /**
-   * Returns the ID of this node's cluster if the history that restores use is another one's, and
-   * never was its own. It writes nothing, so any process may ask.
-   */
+  /** A command reads the file for itself, because it runs on another thread. */
+  @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
+    return new CompanionHistory(file, member, chunks).findStranger(listing, running);
+  }
+
+  private Optional<String> findStranger(Listing listing, Optional<Origin> running)
+      throws E2dException {
     Optional<Entry> head = listing.head();
     if (head.isEmpty() || known.continued().equals(timeline(head.get()))) {
       return Optional.empty();
@@ -201,7 +240,7 @@ public final class CompanionHistory {
     if (running.isPresent()) {
       boolean own =
           running.get().clusterId() == head.get().origin().clusterId()
-              && isOn(listing, head.get(), running.get());
+              && !HistoryRule.isRolledBack(compare(listing, head.get(), running.get()));
       return own ? Optional.empty() : Optional.of(HexId.format(running.get().clusterId()));
     }
     if (known.cluster().isEmpty()) {
@@ -220,12 +259,13 @@ public final class CompanionHistory {
         .filter(
             id ->
                 !id.equals(HexId.format(head.get().origin().clusterId()))
-                    || known.left().equals(timeline(head.get())));
+                    || hasDivergedFrom(head.get()));
   }
 
   /** Whether a command stands for a configuration with which no companion has run here. */
-  boolean isUnknown() {
-    return known.cluster().isEmpty() && Files.exists(file);
+  @Override
+  public boolean isUnidentified() {
+    return load(file).cluster().isEmpty() && Files.exists(file);
   }
 
   private void save(Known next) {

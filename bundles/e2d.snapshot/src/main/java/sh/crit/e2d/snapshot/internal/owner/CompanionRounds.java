@@ -41,7 +41,7 @@ public final class CompanionRounds implements AutoCloseable {
       serves = now.leaderId() != 0;
       Claimant me =
           new Claimant(
-              Party.of(now.clusterId(), now.term(), member.node().get()),
+              Party.of(now.clusterId(), now.term(), member.node()),
               Claimant.Role.SERVING,
               Claimant.Intent.CLAIM,
               Claimant.Place.UNKNOWN,

@@ -10,29 +10,23 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.spi.owner.OwnerRecord;
 
 /** Keeps an export that names no backup from taking another cluster's data. Any thread. */
-public record ExportOwner(
-    BackupSettings settings, OwnMember member, ChunkStore chunks, Points points) {
+public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {
   /** Refuses if the history that restores use is not that of this node's cluster, and never was. */
   public void requireOwn(Catalog catalog, Listing listing, Optional<Origin> running)
       throws E2dException {
-    Optional<String> own =
-        settings.companion()
-            ? new CompanionHistory(settings.files(), member).stranger(listing, running)
-            : stranger(listing, running);
+    Optional<String> own = witness.stranger(listing, running);
     if (own.isEmpty()) {
       return;
     }
     Entry head = listing.head().orElseThrow();
-    Optional<Entry> apart =
-        listing.leaving(head.origin().timeline().number()).headOf(HexId.parse(own.get()));
+    Optional<Entry> diverged =
+        listing.seenFrom(new Viewpoint(listing.timeline())).headOf(HexId.parse(own.get()));
     throw new E2dException(
         ErrorCode.PRECONDITION_FAILED,
         "snapshot.export",
@@ -47,10 +41,10 @@ public record ExportOwner(
                 own.get().equals(head.origin().party().cluster())
                     ? "an etcd with that ID that has lost its data or gone back"
                     : "cluster " + own.get(),
-                apart.isEmpty()
+                diverged.isEmpty()
                     ? ""
                     : "name %s for the newest state of that, or "
-                        .formatted(points.lastState(catalog, listing, apart.get())),
+                        .formatted(points.lastState(catalog, listing, diverged.get())),
                 points.lastState(catalog, listing, head)));
   }
 
@@ -66,28 +60,10 @@ public record ExportOwner(
       notes.add(
           "later backups were passed over, because their cluster had lost data or did not own the store");
     }
-    if (!named
-        && settings.companion()
-        && new CompanionHistory(settings.files(), member).isUnknown()) {
+    if (!named && witness.isUnidentified()) {
       notes.add("e2d cannot tell which cluster this configuration is for, so check the one above");
     }
     return notes;
-  }
-
-  /** Until its first backup, a restored cluster has only those of its predecessor. */
-  private Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
-    Optional<Long> other =
-        running
-            .map(Origin::clusterId)
-            .filter(
-                id -> listing.head().filter(head -> head.origin().clusterId() != id).isPresent());
-    boolean restored =
-        other.isPresent()
-            && listing.headOf(other.get()).isEmpty()
-            && RestoreMarker.of(settings.files(), member)
-                .filter(marker -> marker.past(listing).fromHere())
-                .isPresent();
-    return other.filter(any -> !restored).map(HexId::format);
   }
 
   /** Whether the highest timeline may have been begun by an earlier e2d, which asks nobody. */

@@ -5,30 +5,26 @@ import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.spi.owner.Party;
 
 /** Tells the operator what it means that a cluster is not the undisputed owner of its store. */
-record OwnerProblems(BackupSettings settings, Points points) {
+record OwnerProblems(String url, HistoryWitness witness, Points points) {
   private static final String ORDER =
       "; to let restores use this cluster as it is now: e2d snapshot --replace-newer";
 
   /** Returns the line for a cluster that does not continue what is stored under its ID. */
   String rolledBack(Catalog catalog, Listing listing, Party own) throws E2dException {
     String restore =
-        settings.companion()
-            ? "restore etcd from the file that e2d snapshot export --file FILE writes"
-            : settings.restoreCommand(
-                points.lastState(catalog, listing, listing.head().orElseThrow()));
+        witness.restoreCommand(points.lastState(catalog, listing, listing.head().orElseThrow()));
     return BackupProblems.OWNERSHIP
         + "cluster %s has lost its data or gone back, or is another one with that ID, so restores from %s keep using what was stored before; to return to that: %s%s"
-            .formatted(own.cluster(), settings.url(), restore, ORDER);
+            .formatted(own.cluster(), url, restore, ORDER);
   }
 
   /** Returns the line for any other cluster that serves; empty if all is well. */
   String of(StoreStanding standing, Party own) {
-    String url = settings.url();
+
     if (standing.verdict() == StoreStanding.Verdict.APART) {
       return BackupProblems.OWNERSHIP
           + "%s belongs to %s, so the backups of this cluster, %s, are kept apart, and no restore uses them by itself. If this cluster has lost its data, restore it; if both run, give one of them another snapshot.file%s"

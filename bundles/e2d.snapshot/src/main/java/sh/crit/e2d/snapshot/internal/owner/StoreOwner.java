@@ -4,23 +4,22 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -28,7 +27,6 @@ import sh.crit.e2d.spi.owner.Claimant;
 import sh.crit.e2d.spi.owner.Claimant.Intent;
 import sh.crit.e2d.spi.owner.Claimant.Role;
 import sh.crit.e2d.spi.owner.OwnerProtocol;
-import sh.crit.e2d.spi.owner.OwnerRecord;
 import sh.crit.e2d.spi.owner.Party;
 import sh.crit.e2d.spi.owner.StoreOwnership;
 
@@ -43,21 +41,18 @@ public final class StoreOwner implements StoreOwnership {
   /** The regular check of the backups lists the store more often. */
   private static final Duration LISTING = Duration.ofMinutes(6);
 
-  private final BackupSettings settings;
   private final KnownStore known;
-  private final OwnMember member;
-  private final ChunkStore chunks;
+  private final HistoryTracker history;
+  private final Marker ownMarker;
   private final Timing timing;
-  private final Runnable backUp;
+  private final Consumer<BackupCause> request;
+  private final Runnable newTimeline;
   private final StoreLedger ledger;
   private final OwnerProtocol protocol;
   private final OwnerProblems problems;
-  private final CompanionHistory companion;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<Claimant> node = Optional.empty();
-  private volatile Runnable newTimeline = () -> {};
   private long timeline;
-  private long suspected;
   private StoreStanding last = StoreStanding.VACANT;
 
   /** Where the next backup of a cluster goes. */
@@ -74,30 +69,30 @@ public final class StoreOwner implements StoreOwnership {
   public interface Marker extends Failures.Attempt<Optional<RestoreMarker>> {}
 
   /**
-   * @param backUp requests a backup, because the cluster has gained or lost the store
+   * @param newTimeline is told when restores begin to use another timeline
    */
   public StoreOwner(
-      BackupSettings settings,
       KnownStore known,
-      OwnMember member,
+      HistoryTracker history,
+      Marker ownMarker,
       ChunkStore chunks,
       Timing timing,
-      Runnable backUp) {
-    this.settings = settings;
+      Consumer<BackupCause> request,
+      Runnable newTimeline) {
     this.known = known;
-    this.member = member;
-    this.chunks = chunks;
+    this.history = history;
+    this.ownMarker = ownMarker;
     this.timing = timing;
-    this.backUp = backUp;
-    this.problems = new OwnerProblems(settings, new Points(new Chains(chunks), chunks));
+    this.request = request;
+    this.newTimeline = newTimeline;
+    this.problems =
+        new OwnerProblems(known.url(), history.witness(), new Points(new Chains(chunks), chunks));
     this.ledger = new StoreLedger(chunks, timing);
     this.protocol = new OwnerProtocol(() -> timing.elapsed().toNanos(), timing::millis);
-    this.companion = new CompanionHistory(settings.files(), member);
   }
 
-  /** Tells a listener when restores begin to use another timeline, whoever has begun it. */
-  public void onNewTimeline(Runnable listener) {
-    newTimeline = listener;
+  public HistoryTracker history() {
+    return history;
   }
 
   /** Takes a listing that was made for another purpose. */
@@ -109,7 +104,7 @@ public final class StoreOwner implements StoreOwnership {
   public StoreStanding turn(Claimant claimant) throws E2dException {
     node = Optional.of(claimant);
     try (Catalog catalog = known.open()) {
-      return turn(catalog, claimant, this::marker, backUp);
+      return turn(catalog, claimant, ownMarker, () -> request.accept(BackupCause.OWNER_CHANGED));
     }
   }
 
@@ -137,78 +132,22 @@ public final class StoreOwner implements StoreOwnership {
         });
   }
 
-  private Optional<RestoreMarker> marker() throws E2dException {
-    return RestoreMarker.of(settings.files(), member);
-  }
-
   /** Adds how a cluster that serves is related to the history in the store. */
   private Claimant completed(Catalog catalog, Listing listing, Claimant me, Marker marker)
       throws E2dException {
-    Party party = judged(listing, me.party());
-    Claimant.Past past = me.past();
-    if (listing.head().isPresent() && !isCurrent(listing, party)) {
-      if (settings.companion()) {
-        boolean exported = new ExportMarks(chunks, catalog).isOriginOf(listing, member.origin());
-        past = new Claimant.Past(exported, exported, "", 0, 0);
-        if (listing.lastOwnedBy(HexId.parse(party.cluster())).isEmpty()) {
-          // Nothing shows that it continues a former owner with its ID.
-          party = party.leaving(listing.head().get().origin().timeline().number());
-        }
-      } else if (listing.headOf(HexId.parse(party.cluster())).isEmpty()) {
-        past = marker.run().map(found -> found.past(listing)).orElse(past);
-      }
-    }
-    return new Claimant(party, me.role(), me.intent(), me.place(), past);
+    Party party = review(listing, me.party());
+    Claimant named = new Claimant(party, me.role(), me.intent(), me.place(), me.past());
+    return listing.head().isEmpty() || isCurrent(listing, party)
+        ? named
+        : history.witness().withOrigin(catalog, listing, named, marker);
   }
 
-  /**
-   * Notes whether the cluster has left the history of its own ID. A node's cluster stays the owner
-   * even so, because nobody may restore it while it serves.
-   */
-  private Party judged(Listing listing, Party party) throws E2dException {
-    long current = listing.head().map(e -> e.origin().timeline().number()).orElse(0L);
-    if (timeline != 0 && timeline != current) {
+  private Party review(Listing listing, Party party) throws E2dException {
+    if (timeline != 0 && timeline != listing.timeline()) {
       newTimeline.run();
     }
-    timeline = current;
-    if (settings.companion()) {
-      Origin now = member.origin();
-      long before = known.cache().left();
-      if (before == current && current != 0) {
-        companion.leave(listing.head().orElseThrow(), now);
-      }
-      long after = companion.hasLeft(listing, now) ? current : 0;
-      // Otherwise this would undo what the recorder has found out meanwhile.
-      if (after != before) {
-        known.cache().leave(after);
-      }
-      return now.party().leaving(known.cache().left());
-    }
-    Optional<Party> head =
-        listing
-            .history()
-            .map(OwnerRecord.History::cluster)
-            .filter(h -> h.cluster().equals(party.cluster()));
-    boolean left =
-        head.filter(party::isSame).isPresent()
-            ? (known.cache().left() == current && isSameMember())
-                || listing
-                    .divergedHead()
-                    .filter(e -> !e.time().isBefore(listing.head().orElseThrow().time()))
-                    .map(e -> e.origin().party())
-                    .filter(apart -> apart.isSame(party) && apart.term() <= party.term())
-                    .isPresent()
-            : head.filter(recovered -> recovered.term() > party.term()).isPresent();
-    known.cache().leave(left ? current : 0);
-    suspected = left ? suspected : 0;
-    return party;
-  }
-
-  /** What the recorder has found in a damaged member ends when that is replaced. */
-  private boolean isSameMember() throws E2dException {
-    long before = suspected;
-    suspected = member.status().memberId();
-    return before == 0 || before == suspected;
+    timeline = listing.timeline();
+    return history.review(listing, party);
   }
 
   private static boolean isCurrent(Listing listing, Party party) {
@@ -229,18 +168,18 @@ public final class StoreOwner implements StoreOwnership {
       }
     }
     if (last.verdict() != Verdict.ASKING) {
-      boolean left =
-          known.cache().left() != 0 && !(settings.companion() && last.verdict() == Verdict.OWNER);
-      known
-          .status()
-          .tried(
-              Topic.OWNERSHIP,
-              me.role() != Role.SERVING
-                  ? ""
-                  : left
-                      ? problems.rolledBack(catalog, listing, me.party())
-                      : problems.of(last, me.party()));
+      known.status().tried(Topic.OWNERSHIP, problem(catalog, listing, me));
     }
+  }
+
+  private String problem(Catalog catalog, Listing listing, Claimant me) throws E2dException {
+    if (me.role() != Role.SERVING) {
+      return "";
+    }
+    boolean beginsTimeline = me.party().leftTimeline() != 0 && last.verdict() == Verdict.OWNER;
+    return history.isDiverged() && !beginsTimeline
+        ? problems.rolledBack(catalog, listing, me.party())
+        : problems.of(last, me.party());
   }
 
   /**
@@ -252,18 +191,18 @@ public final class StoreOwner implements StoreOwnership {
   public Side side(Catalog catalog, Listing listing, Origin now, boolean ordered, Marker marker)
       throws E2dException {
     ledger.saw(listing);
-    boolean current = isCurrent(listing, locked(() -> judged(listing, now.party())));
-    boolean left = known.cache().left() != 0;
+    boolean current = isCurrent(listing, locked(() -> review(listing, now.party())));
+    boolean diverged = history.isDiverged();
     if (listing.head().isEmpty()) {
       return Side.BEGINS;
     }
     if (current && !ordered) {
-      return left ? Side.DIVERGED : Side.CONTINUES;
+      return diverged ? Side.DIVERGED : Side.CONTINUES;
     }
     if (settle(catalog, claimant(listing, now, ordered), marker) != Verdict.OWNER) {
       return Side.DIVERGED;
     }
-    return current && !left ? Side.CONTINUES : Side.BEGINS;
+    return current && !diverged ? Side.CONTINUES : Side.BEGINS;
   }
 
   private Verdict settle(Catalog catalog, Claimant me, Marker marker) throws E2dException {

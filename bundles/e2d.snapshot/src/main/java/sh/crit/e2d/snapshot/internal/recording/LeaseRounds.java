@@ -69,7 +69,7 @@ public final class LeaseRounds implements AutoCloseable {
             extraTurnAfter(pause);
           }
         };
-    timing.after(delay, () -> Loop.once(NAME, Loop.UNLIMITED, LOG::error, work));
+    timing.once(delay, NAME, work);
   }
 
   private synchronized Duration turn() {

@@ -35,7 +35,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * Companions do not hear each other, so the recorder sends the alerts. The others repeat one that
  * lasts for 10 minutes, and all send it if none can record.
  */
-public final class RecorderElection implements AutoCloseable {
+public final class RecorderElection implements BackupDuty {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecorderElection.class);
 
@@ -80,16 +80,29 @@ public final class RecorderElection implements AutoCloseable {
     this.random = random;
   }
 
+  @Override
   public void start() {
     loop.repeatOn(timing::after, Duration.ZERO, this::turn, RENEWAL);
   }
 
-  public boolean isElected() {
+  @Override
+  public boolean provesSharedStore() {
+    return true;
+  }
+
+  @Override
+  public boolean leads(MemberStatus now) {
+    return leads();
+  }
+
+  @Override
+  public boolean leads() {
     return cluster != 0 && livingRival().isEmpty();
   }
 
+  @Override
   public CompanionView view() {
-    return isElected()
+    return leads()
         ? new CompanionView(true, name)
         : new CompanionView(false, livingRival().map(Rival::node).orElse(""));
   }
@@ -113,7 +126,7 @@ public final class RecorderElection implements AutoCloseable {
     }
     long now = status.clusterId();
     boolean current = status.leaderId() != 0 && member.catchUp();
-    name = member.node().get();
+    name = member.node();
 
     try (Catalog catalog = known.open()) {
       RecorderClaim claim = new RecorderClaim(catalog, now);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,8 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -68,7 +71,9 @@ public final class RecordingCheck implements AutoCloseable {
   private final OwnMember member;
   private final ChunkStore chunks;
   private final BackupStatus status;
-  private final Remedies remedies;
+  private final BackupDuty duty;
+  private final RecordingLoop recording;
+  private final Consumer<BackupCause> request;
   private final Timing timing;
   private final StoreWatchdog questions;
   private final AtomicBoolean asking = new AtomicBoolean();
@@ -89,21 +94,6 @@ public final class RecordingCheck implements AutoCloseable {
   private StoredReach stored = new StoredReach(Optional.empty(), 0);
   private Optional<Awaited> awaited = Optional.empty();
   private Optional<Outage> outage = Optional.empty();
-
-  /** What this node can do about changes that are not stored. */
-  public interface Remedies {
-    /** Starts a full backup; returns at once. */
-    void backUp();
-
-    /** Makes this node's recorder begin again; returns at once. */
-    void restart();
-
-    /** Returns the last revision that this node's recorder has stored; 0 if it does not record. */
-    long recorded();
-
-    /** Whether it is this node's turn to record. */
-    boolean leads(MemberStatus now);
-  }
 
   /** A revision that etcd had at that time, and that was not seen in the store yet. */
   private record Awaited(long revision, Duration since) {}
@@ -127,7 +117,9 @@ public final class RecordingCheck implements AutoCloseable {
       KnownStore known,
       OwnMember member,
       ChunkStore chunks,
-      Remedies remedies,
+      BackupDuty duty,
+      RecordingLoop recording,
+      Consumer<BackupCause> request,
       Timing timing) {
     this.settings = settings;
     this.promise =
@@ -135,7 +127,9 @@ public final class RecordingCheck implements AutoCloseable {
     this.member = member;
     this.chunks = chunks;
     this.status = known.status();
-    this.remedies = remedies;
+    this.duty = duty;
+    this.recording = recording;
+    this.request = request;
     this.timing = timing;
     this.questions = new StoreWatchdog(known, timing);
   }
@@ -195,7 +189,7 @@ public final class RecordingCheck implements AutoCloseable {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.listing();
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
-      if (remedies.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
+      if (duty.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
         found(now, due, reach);
       } else {
         excuse();
@@ -215,15 +209,14 @@ public final class RecordingCheck implements AutoCloseable {
 
   /** A folder that is this node's own gets no changes while another one leads. */
   private boolean isShared(Listing listing, MemberStatus now) throws E2dException {
-    // A companion that does not record has found the claim of another one there.
-    if (!settings.isFolder() || settings.companion()) {
+    if (!settings.isFolder() || duty.provesSharedStore()) {
       return true;
     }
     Set<String> makers =
         listing.entries().stream()
             .filter(entry -> entry.origin().clusterId() == now.clusterId())
             .map(entry -> entry.origin().node())
-            .filter(node -> !node.isEmpty() && !node.equals(member.node().get()))
+            .filter(node -> !node.isEmpty() && !node.equals(member.node()))
             .collect(Collectors.toSet());
     return !makers.isEmpty()
         && member.members().stream().anyMatch(other -> makers.contains(other.name()));
@@ -231,7 +224,7 @@ public final class RecordingCheck implements AutoCloseable {
 
   /** Notes the state of etcd, and returns the revision that the store is to be asked for now. */
   private synchronized Optional<Awaited> due(MemberStatus now) {
-    boolean leads = remedies.leads(now);
+    boolean leads = duty.leads(now);
     if (now.clusterId() != cluster || now.revision() < seen) {
       forget();
     } else if (leads != leader) {
@@ -245,7 +238,7 @@ public final class RecordingCheck implements AutoCloseable {
     cluster = now.clusterId();
     seen = now.revision();
     leader = leads;
-    long recorded = settings.auto() && leads && outage.isEmpty() ? remedies.recorded() : 0;
+    long recorded = settings.auto() && leads && outage.isEmpty() ? recording.recorded() : 0;
     if (awaited.filter(a -> a.revision() <= recorded).isPresent()) {
       postpone();
       excused = recorded;
@@ -265,7 +258,7 @@ public final class RecordingCheck implements AutoCloseable {
       awaited = Optional.of(new Awaited(seen, timing.elapsed()));
     } else if (outage.isPresent()) {
       // Nothing is left to record, so the store cannot show that the recording works again.
-      if (remedies.recorded() >= seen || (!leader && isOver(outage.get().lacked, STUCK))) {
+      if (recording.recorded() >= seen || (!leader && isOver(outage.get().lacked, STUCK))) {
         mended();
       } else {
         restartIfStuck(outage.get());
@@ -319,21 +312,24 @@ public final class RecordingCheck implements AutoCloseable {
               current.backups++ == 0
                   ? FIRST_PAUSE
                   : new Backoff(FIRST_PAUSE, settings.interval()).after(current.backups));
-      remedies.backUp();
+      request.accept(BackupCause.CHANGES_OVERDUE);
     }
   }
 
   /** A first backup is requested anyway. Other nodes leave the leader's node time for its own. */
   private boolean isMyTurn(Awaited due) {
     Optional<Duration> took = stored.backup().map(Entry::duration);
+    Duration waited = timing.elapsed().minus(due.since());
     return took.isPresent()
-        && (leader || isOver(due.since(), promise.plus(took.get()).multipliedBy(2)));
+        && (leader
+            || BackupPolicy.followerStepsIn(
+                BackupCause.CHANGES_OVERDUE, waited, promise, took.get()));
   }
 
   private void restartIfStuck(Outage current) {
     if (isOver(current.moved, STUCK.plus(settings.deltaInterval()))) {
       current.moved = timing.elapsed();
-      remedies.restart();
+      recording.restart();
     }
   }
 

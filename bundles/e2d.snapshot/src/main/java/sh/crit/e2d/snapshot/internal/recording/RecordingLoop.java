@@ -75,6 +75,11 @@ public final class RecordingLoop implements AutoCloseable {
     return pause;
   }
 
+  /** Returns the last revision that the recorder has stored; 0 if it does not record. */
+  long recorded() {
+    return recorder.reach().stored();
+  }
+
   /** Makes the recorder begin again with a new watch, and frees it from a store that hangs. */
   public void restart() {
     recorder.restart();

@@ -3,6 +3,8 @@ package sh.crit.e2d.snapshot.internal.schedule;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.spi.notice.Loop;
 
 /** Clock and threads, which tests replace. */
 public interface Timing extends InstantSource {
@@ -14,6 +16,13 @@ public interface Timing extends InstantSource {
    * the task throws, so it should be the turn of a {@link sh.crit.e2d.spi.notice.Loop}.
    */
   void after(Duration delay, Runnable task);
+
+  /** The same for a task that runs once, and whose failure is logged under this name. */
+  default void once(Duration delay, String name, Runnable task) {
+    after(
+        delay,
+        () -> Loop.once(name, Loop.UNLIMITED, LoggerFactory.getLogger(Timing.class)::error, task));
+  }
 
   /** Waits on the calling thread. */
   default void pause(Duration time) throws InterruptedException {

@@ -1,68 +1,63 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import static sh.crit.e2d.snapshot.internal.rules.BackupCause.MEMBER_DIFFERED;
+
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
-import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
-import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.vitals.DataComparison;
 import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * Marks the backups of a member that differs, and has a good one follow. Safe for several threads.
  */
-final class BackupRepair implements DataComparison.Listener {
+public final class BackupRepair implements DataComparison.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
   private static final Duration RETRY = Duration.ofSeconds(15);
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** The leadership moves within so many looks, unless healing is switched off. */
-  private static final int LOOKS = 30;
+  /** The leadership moves within this time, unless healing is switched off. */
+  private static final Duration HANDOVER = Duration.ofSeconds(30);
 
+  private final BackupSettings settings;
   private final MajorityCheck majority;
-  private final SnapshotService service;
-  private final BooleanSupplier leads;
-  private final Optional<Schedule.Work> backUp;
-  private final boolean auto;
+  private final BackupRunner runner;
+  private final BackupScheduler scheduler;
+  private final StoreSurvey survey;
   private final Timing timing;
   private final AtomicBoolean replacing = new AtomicBoolean();
 
   /** Whether a report has come since the last look, so that a running backup may be too early. */
   private volatile boolean unanswered;
 
-  /**
-   * @param backUp makes the leader's backup; empty if backups are made only by order
-   * @param auto whether restores rely on changes that the member may have recorded hours ago
-   */
-  BackupRepair(
+  public BackupRepair(
+      BackupSettings settings,
       MajorityCheck majority,
-      SnapshotService service,
-      BooleanSupplier leads,
-      Optional<Schedule.Work> backUp,
-      boolean auto,
+      BackupRunner runner,
+      BackupScheduler scheduler,
+      StoreSurvey survey,
       Timing timing) {
-    this.auto = auto;
+    this.settings = settings;
     this.majority = majority;
-    this.service = service;
-    this.leads = leads;
-    this.backUp = backUp;
+    this.runner = runner;
+    this.scheduler = scheduler;
+    this.survey = survey;
     this.timing = timing;
   }
 
   /** Continues what an earlier process has left. */
-  void start() {
+  public void start() {
     if (!majority.marks().all().isEmpty()) {
       after(LOOK, () -> mark(new CompletableFuture<>()));
     }
@@ -85,7 +80,7 @@ final class BackupRepair implements DataComparison.Listener {
     try (Catalog catalog = majority.store().open()) {
       majority.marks().write(catalog);
       marked.complete(null);
-      service.finishMarks(majority.marks());
+      runner.finishMarks(majority.marks());
       reported();
     } catch (E2dException e) {
       LOG.debug("the backups of a member that differed are not marked yet", e);
@@ -97,26 +92,26 @@ final class BackupRepair implements DataComparison.Listener {
   @Override
   public void reported() {
     unanswered = true;
-    if (backUp.isPresent() && replacing.compareAndSet(false, true)) {
+    if (!settings.interval().isZero() && replacing.compareAndSet(false, true)) {
       Instant since = timing.instant();
-      after(LOOK, () -> replace(since, LOOKS));
+      after(LOOK, () -> replace(since, Duration.ZERO));
     }
   }
 
-  private void replace(Instant since, int looksLeft) {
+  private void replace(Instant since, Duration waited) {
     boolean waits = false;
     unanswered = false;
     try {
       if (majority.isContradicted()) {
         return;
       }
-      if (leads.getAsBoolean()) {
-        backUp.orElseThrow().run();
-      } else if (looksLeft > 0) {
+      if (scheduler.leads()) {
+        scheduler.asLeader(MEMBER_DIFFERED);
+      } else if (!BackupPolicy.followerStepsIn(MEMBER_DIFFERED, waited, HANDOVER, Duration.ZERO)) {
         waits = true;
-        after(LOOK, () -> replace(since, looksLeft - 1));
+        after(LOOK, () -> replace(since, waited.plus(LOOK)));
       } else if (majority.member().catchUp() && lacksBackup(since)) {
-        service.makeScheduled(Topic.FOLLOWER, line -> LOG.debug("backup: {}", line));
+        scheduler.stepIn(MEMBER_DIFFERED);
       }
     } catch (E2dException e) {
       LOG.warn("the backup after a difference between the members has failed: {}", e.getMessage());
@@ -130,8 +125,9 @@ final class BackupRepair implements DataComparison.Listener {
 
   /** Whether this node's store has marks or doubtful changes, and nobody has made up for that. */
   private boolean lacksBackup(Instant since) throws E2dException {
-    Listing listing = service.refreshStatus();
-    return (auto
+    Listing listing = survey.refresh();
+    // With auto, restores rely on changes that the member may have recorded hours ago.
+    return (settings.auto()
             || listing.entries().stream()
                 .anyMatch(e -> e.isContradicted() || e.hasSuspectChanges()))
         && listing
@@ -141,7 +137,6 @@ final class BackupRepair implements DataComparison.Listener {
   }
 
   private void after(Duration delay, Runnable work) {
-    timing.after(
-        delay, () -> Loop.once("the marking of backups", Loop.UNLIMITED, LOG::error, work));
+    timing.once(delay, "the marking of backups", work);
   }
 }

@@ -2,8 +2,6 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -12,6 +10,8 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
@@ -26,13 +26,9 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
  *
  * <p>One call at a time.
  */
-final class FollowerBackups {
-  private static final Logger LOG = LoggerFactory.getLogger(FollowerBackups.class);
+public final class FollowerBackups {
 
-  /** How long changes may be in no backup, in intervals or in times that the last one took. */
-  private static final int LATE = 3;
-
-  private final SnapshotService service;
+  private final BackupScheduler scheduler;
   private final BackupStatus status;
   private final OwnMember member;
   private final Optional<RecordingCheck> check;
@@ -51,15 +47,15 @@ final class FollowerBackups {
   /** Whether store and cluster answered at the last look. */
   private boolean ready;
 
-  FollowerBackups(
-      SnapshotService service,
+  public FollowerBackups(
+      BackupScheduler scheduler,
       BackupStatus status,
       OwnMember member,
       Optional<RecordingCheck> check,
       BackupSettings settings,
       Timing timing) {
     this.check = check;
-    this.service = service;
+    this.scheduler = scheduler;
     this.status = status;
     this.member = member;
     this.settings = settings;
@@ -79,8 +75,7 @@ final class FollowerBackups {
       status.tried(Topic.FOLLOWER, "");
     } else if (again) {
       Duration begin = timing.elapsed();
-      BackupView made =
-          service.makeScheduled(Topic.FOLLOWER, line -> LOG.debug("backup: {}", line));
+      BackupView made = scheduler.stepIn(BackupCause.LEADER_LATE);
       last = Optional.of(made.id());
       reached = made.revision();
       since = begin;
@@ -109,7 +104,12 @@ final class FollowerBackups {
       since = timing.elapsed();
       return false;
     }
-    return timing.elapsed().minus(since).compareTo(timeout(newest)) >= 0;
+    // An empty folder may be on this node's own disk, where the leader's node stores nothing.
+    Duration promised =
+        newest.isEmpty() && settings.isFolder() ? Duration.ZERO : settings.interval();
+    Duration took = newest.map(Entry::duration).orElse(Duration.ZERO);
+    return BackupPolicy.followerStepsIn(
+        BackupCause.LEADER_LATE, timing.elapsed().minus(since), promised, took);
   }
 
   /** The check of the recording knows the changes, so the store is not asked again. */
@@ -126,15 +126,5 @@ final class FollowerBackups {
   private boolean lacksAuth(Entry backup) {
     return backup.origin().authVersion() != 0
         && backup.origin().lacksAuth(member.authVersion(settings.database()));
-  }
-
-  private Duration timeout(Optional<Entry> newest) {
-    if (newest.isEmpty() && settings.isFolder()) {
-      // It may be on this node's own disk. The leader's node needs no longer than until this look.
-      return Duration.ZERO;
-    }
-    Duration took = newest.map(Entry::duration).orElse(Duration.ZERO);
-    Duration interval = settings.interval();
-    return (took.compareTo(interval) > 0 ? took : interval).multipliedBy(LATE);
   }
 }

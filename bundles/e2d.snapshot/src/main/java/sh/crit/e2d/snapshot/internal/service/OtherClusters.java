@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.status.Views;
 
 /** Keeps commands from taking the data of another cluster in the store unasked. Any thread. */
-record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSource clock) {
+public record OtherClusters(OwnMember member, NodeFiles files, Points points, InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(OtherClusters.class);
 
   /** What a command takes if it is given no ID. */

@@ -28,7 +28,7 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Any store, for a standby or its primary. Safe for several threads. */
-final class StandbyStores implements Replication {
+public final class StandbyStores implements Replication {
 
   private final BackupSettings settings;
   private final Stores stores;
@@ -44,7 +44,7 @@ final class StandbyStores implements Replication {
   /** The stores of clusters that encrypt, and therefore ignore a note that is not encrypted. */
   private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
 
-  StandbyStores(
+  public StandbyStores(
       BackupSettings settings,
       Stores stores,
       ChunkStore chunks,

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.notice.Loop;
  * Stores what the member has while its etcd runs without a quorum. No node records then, and this
  * one may have the last copy of the latest writes.
  */
-final class SurvivorRounds implements AutoCloseable {
+public final class SurvivorRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SurvivorRounds.class);
   private static final Duration TICK = Duration.ofSeconds(2);
 
@@ -31,7 +31,7 @@ final class SurvivorRounds implements AutoCloseable {
 
   private final NodeFiles files;
   private final OwnMember member;
-  private final SnapshotService service;
+  private final BackupRunner runner;
   private final BackupStatus status;
   private final Timing timing;
   private final Loop loop = new Loop("the backup without a quorum", Loop.UNLIMITED, LOG::error);
@@ -44,20 +44,16 @@ final class SurvivorRounds implements AutoCloseable {
   /** When the database had last been written to when it was stored. */
   private long stored;
 
-  SurvivorRounds(
-      NodeFiles files,
-      OwnMember member,
-      SnapshotService service,
-      BackupStatus status,
-      Timing timing) {
+  public SurvivorRounds(
+      NodeFiles files, OwnMember member, BackupRunner runner, BackupStatus status, Timing timing) {
     this.files = files;
     this.member = member;
-    this.service = service;
+    this.runner = runner;
     this.status = status;
     this.timing = timing;
   }
 
-  void start() {
+  public void start() {
     loop.repeatOn(timing::after, TICK, this::turn, ELECTION_TIMEOUT);
   }
 
@@ -91,7 +87,7 @@ final class SurvivorRounds implements AutoCloseable {
 
   private void store(boolean mayBackUp) {
     try {
-      if (service.storeSurvivor(mayBackUp)) {
+      if (runner.storeSurvivor(mayBackUp)) {
         stored = written;
       }
     } catch (E2dException e) {

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.snapshot.internal.make.FullBackupRule;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 
 /** The state of backups, without reading the store. Safe for several threads. */
 public final class BackupStatus {
@@ -211,7 +213,7 @@ public final class BackupStatus {
   private Instant nextBackup(Instant turn) {
     return proven
         .filter(time -> auto && problem(Topic.BACKUP).isEmpty())
-        .map(time -> time.plus(FullBackupRule.lifetime(interval)))
+        .map(time -> time.plus(BackupPolicy.lifetime(interval)))
         .filter(turn::isBefore)
         .orElse(turn);
   }
@@ -288,5 +290,17 @@ public final class BackupStatus {
             + HumanText.seconds(
                 60 * Math.max(0, MINUTES.between(Instant.parse(newest.time()), now)))
             + " old";
+  }
+
+  /** Does the work, and records in the status whether it failed. */
+  public <T> T reported(Topic topic, Failures.Attempt<T> work) throws E2dException {
+    try {
+      T result = work.run();
+      tried(topic, "");
+      return result;
+    } catch (E2dException e) {
+      tried(topic, e.getMessage());
+      throw e;
+    }
   }
 }

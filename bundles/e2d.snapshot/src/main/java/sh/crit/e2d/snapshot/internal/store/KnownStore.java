@@ -3,9 +3,11 @@ package sh.crit.e2d.snapshot.internal.store;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
@@ -18,6 +20,7 @@ public record KnownStore(
     String url,
     Stores stores,
     CatalogCache cache,
+    Supplier<Viewpoint> viewpoint,
     UsedStores used,
     BackupStatus status,
     boolean encrypted,
@@ -27,15 +30,26 @@ public record KnownStore(
     UsedStores used = new UsedStores(settings.files().seenBackups(), url);
     BackupStatus status = new BackupStatus(url, settings.interval(), settings.auto(), clock);
     return new KnownStore(
-        url, stores, new CatalogCache(), used, status, settings.form().encrypted(), clock);
+        url,
+        stores,
+        new CatalogCache(),
+        () -> Viewpoint.NONE,
+        used,
+        status,
+        settings.form().encrypted(),
+        clock);
+  }
+
+  public KnownStore seenFrom(Supplier<Viewpoint> other) {
+    return new KnownStore(url, stores, cache, other, used, status, encrypted, clock);
   }
 
   public Catalog open() throws E2dException {
-    return new Catalog(stores.open(url), cache);
+    return new Catalog(stores.open(url), cache, viewpoint);
   }
 
   /** Opens it and reports its progress, as {@link ProgressStore} does. */
   public Catalog open(Consumer<Duration> sign) throws E2dException {
-    return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache);
+    return new Catalog(new ProgressStore(stores.open(url), sign::accept), cache, viewpoint);
   }
 }

@@ -1,7 +1,6 @@
 package sh.crit.e2d.snapshot.internal.store;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +59,7 @@ public final class LocalDisks {
   /** Empty for a disk that neither etcd nor a kubelet needs. */
   public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
     Path log = settings.database().resolveSibling("../wal").normalize();
-    boolean known = !settings.companion() || Files.exists(log);
+    boolean known = member.hasLogAt(log);
     List<Path> ofEtcd = known ? List.of(settings.database(), log) : List.of();
     return disks.isEtcds(directory, ofEtcd)
         ? Optional.of(new DiskReserve(directory, disks, databaseBytes, false))

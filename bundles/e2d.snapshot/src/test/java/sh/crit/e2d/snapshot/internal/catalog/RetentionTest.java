@@ -49,7 +49,11 @@ class RetentionTest {
     List<Entry> sorted = new ArrayList<>(entries);
     sorted.sort(Comparator.comparing(Entry::time).thenComparing(Entry::id).reversed());
     return new Listing(
-        Optional.of(new StoredObject("newest", 1, NOW, "1")), sorted, List.of(), List.of(), 0);
+        Optional.of(new StoredObject("newest", 1, NOW, "1")),
+        sorted,
+        List.of(),
+        List.of(),
+        Viewpoint.NONE);
   }
 
   private static List<Entry> kept(RetentionPolicy policy, List<Entry> entries, Instant now) {

@@ -18,6 +18,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -27,7 +28,6 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -175,9 +175,9 @@ final class DeltaBench implements AutoCloseable {
             new Chains(chunks),
             chunks,
             client.changes(),
-            new OwnMember(client.cluster(), client.content(), etcd.url, () -> "")),
+            new OwnMember(client.cluster(), client.content(), () -> etcd.url, () -> "")),
         Instant::now,
-        () -> backupsWanted++,
+        cause -> backupsWanted++,
         (reach, problem) -> told.add(problem));
   }
 

@@ -33,7 +33,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.etcd.restore.internal.writer.PendingRecovery;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.LastSessions;

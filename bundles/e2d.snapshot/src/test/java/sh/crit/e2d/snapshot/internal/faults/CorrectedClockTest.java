@@ -20,8 +20,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Backups and changes were stored while the clock was ten hours ahead. */

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,6 +25,7 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -33,6 +33,8 @@ import sh.crit.e2d.spi.snapshot.Replication;
 /** A backup does not interrupt the recording, and a standby gets every revision around it. */
 @ExtendWith(Quiet.class)
 class RecorderBackupTest {
+  private final List<BackupCause> causes = new ArrayList<>();
+
   private final ChunkStore chunks =
       new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
 
@@ -57,12 +59,15 @@ class RecorderBackupTest {
   }
 
   private Recorder recorder() {
-    OwnMember member = new OwnMember(world.etcd, world.etcd, FakeEtcd.ENDPOINT, () -> "n1");
+    OwnMember member = new OwnMember(world.etcd, world.etcd, () -> FakeEtcd.ENDPOINT, () -> "n1");
     return new Recorder(
         Duration.ofSeconds(2),
         new Recorder.Sources(this::open, new Chains(chunks), chunks, new Watches(), member),
         world.timing,
-        () -> world.backupWanted = true,
+        cause -> {
+          causes.add(cause);
+          world.backupWanted = true;
+        },
         (reach, problem) -> world.problems.add(problem));
   }
 
@@ -213,14 +218,14 @@ class RecorderBackupTest {
     assertTrue(world.backupWanted);
     assertEquals(List.of(0L), backlogs);
 
-    AtomicBoolean unlessBegun = new AtomicBoolean();
-    recorder.requestFirstBy(() -> unlessBegun.set(true));
-    world.backupWanted = false;
-    for (int i = 0; i < 100 && !unlessBegun.get(); i++) {
+    causes.clear();
+    for (int i = 0; i < 100 && causes.isEmpty(); i++) {
       record();
     }
-    assertTrue(unlessBegun.get());
-    assertFalse(world.backupWanted, "a slow backup is not followed by another");
+    assertEquals(
+        List.of(BackupCause.CHANGES_STILL_BROKEN),
+        causes,
+        "a slow backup is not followed by another");
   }
 
   private Optional<Replication.Changes> after(long revision) throws E2dException {

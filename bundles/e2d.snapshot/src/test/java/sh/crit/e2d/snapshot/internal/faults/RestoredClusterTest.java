@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 
 /** A recorder that went on through a restore: its member is of another cluster now. */
 class RestoredClusterTest {

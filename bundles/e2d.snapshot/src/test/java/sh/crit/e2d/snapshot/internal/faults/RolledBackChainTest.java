@@ -10,11 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
-import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.spi.snapshot.Replication;
 
 /** Older data was put back below a chain of changes that had come further. */
@@ -104,7 +103,7 @@ class RolledBackChainTest {
   void aCompanionLeavesATimelineWhoseLastRevisionHasOtherChanges() {
     world.companion = true;
     world.recorder().turn(true);
-    assertEquals(0, world.recorderCache.left());
+    assertEquals(0, world.rollbacks.size());
     rollBack(first.revision());
     while (world.etcd.revision <= reach) {
       world.etcd.set("new", "value " + world.etcd.revision);
@@ -112,7 +111,7 @@ class RolledBackChainTest {
 
     world.recorder().turn(true);
 
-    assertEquals(Timeline.FIRST.number(), world.recorderCache.left());
+    assertEquals(1, world.rollbacks.size());
   }
 
   @Test

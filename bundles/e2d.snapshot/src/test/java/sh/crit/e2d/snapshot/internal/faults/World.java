@@ -15,8 +15,10 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
@@ -25,11 +27,11 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.member.WatchedMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -68,8 +70,8 @@ final class World {
   /** Whether the recorders that are made from now on are those of companions. */
   boolean companion;
 
-  /** What the last recorder knows of the store. */
-  CatalogCache recorderCache;
+  /** The backups after which recorders have found a rollback. */
+  final List<Entry> rollbacks = new ArrayList<>();
 
   Duration keepChanges = Duration.ZERO;
 
@@ -159,22 +161,26 @@ final class World {
 
   Recorder recorder(Failures.Attempt<Store> opening) {
     CatalogCache cache = new CatalogCache();
-    recorderCache = cache;
+
     ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form, dir);
-    OwnMember member = new OwnMember(etcd, etcd, () -> FakeEtcd.ENDPOINT, !companion, () -> "");
+    OwnMember member =
+        companion
+            ? new WatchedMember(etcd, etcd, () -> FakeEtcd.ENDPOINT, () -> "")
+            : new OwnMember(etcd, etcd, () -> FakeEtcd.ENDPOINT, () -> "");
     Recorder recorder =
         new Recorder(
             TURN,
             new Recorder.Sources(
                 () -> new Catalog(opening.run(), cache), new Chains(chunks), chunks, etcd, member),
             timing,
-            () -> backupWanted = true,
+            cause -> backupWanted = true,
             (reach, problem) -> {
               problems.add(problem);
               Matcher revision = REACH.matcher(reach);
               told = revision.find() ? Math.max(told, Long.parseLong(revision.group(1))) : told;
             });
     recorder.watchUsers(new MemberUsers(member, dir));
+    recorder.onRollback(rollbacks::add);
     return recorder;
   }
 

@@ -58,7 +58,7 @@ class RecorderElectionTest {
     RecorderElection election =
         new RecorderElection(
             KnownStore.of(bench.url(), bench.stores, settings, timing),
-            new OwnMember(bench.etcd, bench.etcd, FakeEtcd.ENDPOINT, () -> name),
+            new OwnMember(bench.etcd, bench.etcd, () -> FakeEtcd.ENDPOINT, () -> name),
             timing,
             random);
     Companion companion = new Companion(bench, election);
@@ -71,7 +71,7 @@ class RecorderElectionTest {
   private List<String> recordersAfter(Duration time) {
     timing.pass(time);
     return all.stream()
-        .filter(each -> each.election().isElected())
+        .filter(each -> each.election().leads())
         .map(each -> each.bench().name)
         .toList();
   }

@@ -25,7 +25,7 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.api.service.RescueView;
 import sh.crit.e2d.common.files.FileTree;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.spi.storage.OldVersions.Erasure;
 import sh.crit.e2d.spi.storage.OldVersions.Retention;

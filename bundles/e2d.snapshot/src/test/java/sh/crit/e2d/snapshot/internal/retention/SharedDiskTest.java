@@ -19,7 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.snapshot.internal.service.BackupNode;
+import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.testkit.disk.TinyDisk;

@@ -23,7 +23,7 @@ class LargeMemberTest {
 
   @Test
   void onlyASmallDatabaseIsHashed() {
-    OwnMember member = new OwnMember(etcd, etcd, FakeEtcd.ENDPOINT, () -> "n1");
+    OwnMember member = new OwnMember(etcd, etcd, () -> FakeEtcd.ENDPOINT, () -> "n1");
     bytes = 500 << 20;
     assertEquals(Optional.empty(), member.proof(etcd.revision));
     assertEquals(0, etcd.proofs);

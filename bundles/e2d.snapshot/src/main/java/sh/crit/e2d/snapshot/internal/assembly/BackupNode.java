@@ -1,0 +1,171 @@
+package sh.crit.e2d.snapshot.internal.assembly;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.export.HistoryReader;
+import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
+import sh.crit.e2d.snapshot.internal.restore.RestoreTester;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
+import sh.crit.e2d.snapshot.internal.service.FollowerBackups;
+import sh.crit.e2d.snapshot.internal.service.SnapshotService;
+import sh.crit.e2d.snapshot.internal.service.StandbyStores;
+import sh.crit.e2d.snapshot.internal.service.StoreRounds;
+import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
+import sh.crit.e2d.snapshot.internal.store.RestoreSource;
+import sh.crit.e2d.spi.owner.StoreOwnership;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.spi.snapshot.StoredHistory;
+import sh.crit.e2d.spi.vitals.DataComparison;
+
+/** Assembles the services for backups on this node, and starts and stops their loops. */
+public final class BackupNode {
+  private final StoreParts store;
+  private final WritingParts writing;
+  private final RestoreTester tester;
+  private final SnapshotService service;
+  private final BackupOffers offers;
+  private final Replication replication;
+  private final StoredHistory history;
+  private final List<Runnable> stops = new CopyOnWriteArrayList<>();
+
+  /**
+   * @param cores how many threads may compress
+   */
+  public BackupNode(
+      BackupSettings settings, NodeParts parts, int cores, Timing timing, RandomGenerator random) {
+    store = new StoreParts(settings, parts, timing, random);
+    writing = new WritingParts(store, cores);
+    KnownStore known = store.known;
+    Path drills = settings.files().home().resolve("drill");
+    tester = new RestoreTester(store.fetcher, store.points, parts, drills, timing);
+    service = new SnapshotService(known, writing.runner, store.tools(writing, tester), timing);
+    offers =
+        new BackupOffers(
+            known,
+            known.encrypted(),
+            store.pruner,
+            store.fetcher,
+            store.points,
+            writing.majority.marks());
+    replication =
+        new StandbyStores(
+            settings, known.stores(), store.chunks, offers, store.users, writing.recorder, timing);
+    history =
+        new HistoryReader(known, store.chunks, store.chains, replication, store.pruner.inUse());
+  }
+
+  /** From now on, compares the members before a backup counts as verified. */
+  public void bind(DataComparison present) {
+    writing.comparison.set(present);
+    present.addListener(writing.repair);
+  }
+
+  public void unbind(DataComparison gone) {
+    gone.removeListener(writing.repair);
+    writing.comparison.compareAndSet(gone, null);
+  }
+
+  public SnapshotService service() {
+    return service;
+  }
+
+  public BackupOffers offers() {
+    return offers;
+  }
+
+  public StoredHistory history() {
+    return history;
+  }
+
+  public Replication replication() {
+    return replication;
+  }
+
+  public StoreOwnership ownership() {
+    return writing.owner;
+  }
+
+  public ClusterTraffic traffic() {
+    return store.traffic;
+  }
+
+  /** Creates what nodes without data restore from. */
+  public Backups backups() {
+    return store.source.map(offers::orThoseOf).orElse(offers);
+  }
+
+  public List<String> warnings() {
+    boolean progressing = writing.runner.isProgressing();
+    return Stream.concat(Stream.of(store.known), store.source.stream().map(RestoreSource::source))
+        .flatMap(each -> each.status().warnings(store.timing.instant(), progressing).stream())
+        .toList();
+  }
+
+  public void start() {
+    tester.clean();
+    writing.start(this::schedule);
+    stops.add(store.role.start(store, writing));
+    BackupSettings settings = store.settings;
+    Timing timing = store.timing;
+    BackupScheduler scheduler = writing.scheduler;
+    FollowerBackups follower =
+        new FollowerBackups(
+            scheduler, store.known.status(), store.member, writing.check, settings, timing);
+    new StoreRounds(
+            settings,
+            store.member,
+            service,
+            writing.survey,
+            scheduler,
+            follower,
+            this::tidy,
+            timing)
+        .start(this::schedule);
+  }
+
+  private void tidy() {
+    offers.tidy();
+    store.timing.once(Duration.ZERO, "the saving of the store's traffic", traffic().own()::save);
+  }
+
+  /**
+   * Lets a node that leads already make its first backup at once. Its store may have just been
+   * swapped, and until then a total loss would find no backup there, or an old one.
+   */
+  public void catchUp() {
+    store.timing.once(
+        Duration.ZERO,
+        "the first backup",
+        () -> {
+          if (writing.duty.leads()) {
+            writing.queue.request(BackupCause.CHECK);
+          }
+        });
+  }
+
+  private Schedule schedule(Job job) {
+    Schedule schedule = new Schedule(job, store.timing, store.random::nextDouble);
+    stops.add(schedule::close);
+    schedule.start();
+    return schedule;
+  }
+
+  /** Must be called after all threads have ended. */
+  public void close() {
+    stops.forEach(Runnable::run);
+    writing.close();
+    traffic().own().save();
+  }
+}

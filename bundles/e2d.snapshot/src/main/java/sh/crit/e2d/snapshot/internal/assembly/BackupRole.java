@@ -1,0 +1,81 @@
+package sh.crit.e2d.snapshot.internal.assembly;
+
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.member.WatchedMember;
+import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;
+import sh.crit.e2d.snapshot.internal.owner.CompanionRounds;
+import sh.crit.e2d.snapshot.internal.owner.HistoryWitness;
+import sh.crit.e2d.snapshot.internal.owner.NodeHistory;
+import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
+import sh.crit.e2d.snapshot.internal.recording.RecorderElection;
+import sh.crit.e2d.snapshot.internal.service.SurvivorRounds;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
+
+/** The parts in which a companion differs from a node that runs its own etcd. */
+enum BackupRole {
+  NODE {
+    @Override
+    OwnMember member(BackupSettings settings, NodeParts parts) {
+      return new OwnMember(parts.cluster(), parts.content(), settings::clientUrl, parts.name());
+    }
+
+    @Override
+    HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks) {
+      return new NodeHistory(settings.files(), member);
+    }
+
+    @Override
+    BackupDuty duty(StoreParts store) {
+      return store.parts.leads()::getAsBoolean;
+    }
+
+    @Override
+    Runnable start(StoreParts store, WritingParts writing) {
+      SurvivorRounds rounds =
+          new SurvivorRounds(
+              store.settings.files(),
+              store.member,
+              writing.runner,
+              store.known.status(),
+              store.timing);
+      if (!store.settings.interval().isZero()) {
+        rounds.start();
+      }
+      return rounds::close;
+    }
+  },
+  COMPANION {
+    @Override
+    OwnMember member(BackupSettings settings, NodeParts parts) {
+      return new WatchedMember(parts.cluster(), parts.content(), parts.source(), parts.name());
+    }
+
+    @Override
+    HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks) {
+      return new CompanionHistory(settings.files().companionHistory(), member, chunks);
+    }
+
+    @Override
+    BackupDuty duty(StoreParts store) {
+      return new RecorderElection(store.known, store.member, store.timing, store.random);
+    }
+
+    @Override
+    Runnable start(StoreParts store, WritingParts writing) {
+      CompanionRounds rounds = new CompanionRounds(writing.owner, store.member);
+      rounds.start(store.timing);
+      return rounds::close;
+    }
+  };
+
+  abstract OwnMember member(BackupSettings settings, NodeParts parts);
+
+  abstract HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks);
+
+  abstract BackupDuty duty(StoreParts store);
+
+  /** Starts the loop that only this role has, and returns what stops it. */
+  abstract Runnable start(StoreParts store, WritingParts writing);
+}

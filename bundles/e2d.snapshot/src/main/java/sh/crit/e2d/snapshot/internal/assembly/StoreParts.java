@@ -1,0 +1,120 @@
+package sh.crit.e2d.snapshot.internal.assembly;
+
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
+import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.delta.Replayer;
+import sh.crit.e2d.snapshot.internal.delta.Spans;
+import sh.crit.e2d.snapshot.internal.export.Copier;
+import sh.crit.e2d.snapshot.internal.export.StateExporter;
+import sh.crit.e2d.snapshot.internal.export.Unpacker;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.member.MemberUsers;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
+import sh.crit.e2d.snapshot.internal.owner.ExportOwner;
+import sh.crit.e2d.snapshot.internal.owner.HistoryTracker;
+import sh.crit.e2d.snapshot.internal.recording.LatestWrites;
+import sh.crit.e2d.snapshot.internal.rescue.Rescuer;
+import sh.crit.e2d.snapshot.internal.rescue.StoreCheck;
+import sh.crit.e2d.snapshot.internal.restore.Fetcher;
+import sh.crit.e2d.snapshot.internal.restore.RestoreTester;
+import sh.crit.e2d.snapshot.internal.retention.Pruner;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.service.OtherClusters;
+import sh.crit.e2d.snapshot.internal.service.SnapshotService;
+import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.LocalDisks;
+import sh.crit.e2d.snapshot.internal.store.NodeParts;
+import sh.crit.e2d.snapshot.internal.store.RestoreSource;
+import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
+import sh.crit.e2d.snapshot.internal.store.Stores;
+
+/** The member, the store and the parts that read them, on which all other parts are built. */
+final class StoreParts {
+  final BackupSettings settings;
+  final NodeParts parts;
+  final Timing timing;
+  final RandomGenerator random;
+  final BackupRole role;
+  final OwnMember member;
+  final MemberUsers users;
+  final ClusterTraffic traffic;
+  final LocalDisks disks;
+  final ChunkStore chunks;
+  final Chains chains;
+  final Points points;
+  final HistoryTracker history;
+  final KnownStore known;
+  final Optional<RestoreSource> source;
+  final BackupReader reader;
+  final Pruner pruner;
+  final Fetcher fetcher;
+
+  StoreParts(BackupSettings settings, NodeParts parts, Timing timing, RandomGenerator random) {
+    this.settings = settings;
+    this.parts = parts;
+    this.timing = timing;
+    this.random = random;
+    role = settings.companion() ? BackupRole.COMPANION : BackupRole.NODE;
+    member = role.member(settings, parts);
+    users = new MemberUsers(member, settings.database());
+    traffic = new ClusterTraffic(settings, parts.name(), timing);
+    disks = new LocalDisks(settings, member, parts.disks());
+    chunks =
+        new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
+    chains = new Chains(chunks);
+    points = new Points(chains, chunks);
+    history = new HistoryTracker(role.witness(settings, member, chunks));
+    Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
+    known = KnownStore.of(settings.url(), stores, settings, timing).seenFrom(history::viewpoint);
+    source = RestoreSource.of(settings, known);
+    reader = new BackupReader(parts.cipher(), settings.caKey());
+    pruner = new Pruner(settings, points, timing);
+    fetcher =
+        new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
+  }
+
+  Recorder.Sources sources(Catalog.Opening store) {
+    return new Recorder.Sources(store, chains, chunks, parts.changes(), member);
+  }
+
+  /** The last writes of a lost cluster may use the space that is kept for etcd. */
+  Catalog openUnreserved() throws E2dException {
+    Stores stores = parts.stores().countedBy(traffic.own());
+    return new Catalog(stores.open(known.url()), known.cache(), known.viewpoint());
+  }
+
+  Optional<RestoreMarker> marker() throws E2dException {
+    return RestoreMarker.of(settings.files(), member);
+  }
+
+  SnapshotService.Tools tools(WritingParts writing, RestoreTester tester) {
+    LatestWrites latest = new LatestWrites(known, users, points, writing.recorder);
+    ChainCopy copy = new ChainCopy(chains, chunks);
+    ExportOwner owner = new ExportOwner(history.witness(), chunks, points);
+    return new SnapshotService.Tools(
+        writing.survey,
+        reader,
+        chains,
+        tester,
+        source,
+        new OtherClusters(member, settings.files(), points, timing),
+        new Copier(known.stores(), reader, points, copy, latest, pruner.inUse(), timing),
+        new Unpacker(fetcher, points, parts.restore(), users, timing, random::nextInt),
+        new StoreOutlook(known, writing.survey::refresh, new Spans(chains), traffic, timing),
+        new StateExporter(
+            fetcher, points, users, owner, known.encrypted(), timing, random::nextInt),
+        new Rescuer(known.url(), parts.stores(), reader, chunks, timing),
+        new StoreCheck(known.url(), parts.stores(), random::nextInt),
+        writing.duty::view);
+  }
+}

@@ -1,0 +1,181 @@
+package sh.crit.e2d.snapshot.internal.assembly;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
+import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
+import sh.crit.e2d.snapshot.internal.make.BackupMaker;
+import sh.crit.e2d.snapshot.internal.make.FileBackup;
+import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
+import sh.crit.e2d.snapshot.internal.make.OtherHistory;
+import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
+import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
+import sh.crit.e2d.snapshot.internal.recording.LeaseRounds;
+import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
+import sh.crit.e2d.snapshot.internal.recording.RecordingLoop;
+import sh.crit.e2d.snapshot.internal.retention.DiskRounds;
+import sh.crit.e2d.snapshot.internal.retention.MergeRounds;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.service.BackupRepair;
+import sh.crit.e2d.snapshot.internal.service.BackupRunner;
+import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
+import sh.crit.e2d.snapshot.internal.service.StoreSurvey;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.vitals.DataComparison;
+
+/**
+ * The parts that write backups, changes, leases and the owner's record. Each needs only earlier
+ * ones.
+ */
+final class WritingParts {
+  final AtomicReference<DataComparison> comparison = new AtomicReference<>();
+  final BackupQueue queue = new BackupQueue();
+  final BackupDuty duty;
+  final MajorityCheck majority;
+  final Optional<Recorder> recorder;
+  final Optional<RecordingLoop> recording;
+  final LeaseRounds leases;
+  final StoreOwner owner;
+  final StoreSurvey survey;
+  final DiskRounds disk;
+  final BackupRunner runner;
+  final BackupScheduler scheduler;
+  final BackupRepair repair;
+  final Optional<RecordingCheck> check;
+  private final StoreParts store;
+  private final BackupSettings settings;
+  private final KnownStore known;
+  private final OwnMember member;
+  private final Timing timing;
+
+  WritingParts(StoreParts store, int cores) {
+    this.store = store;
+    settings = store.settings;
+    known = store.known;
+    member = store.member;
+    timing = store.timing;
+    duty = store.role.duty(store);
+    majority = majority();
+    Duration interval = settings.deltaInterval();
+    StoreWatchdog watchdog = new StoreWatchdog(known, timing);
+    recorder = interval.isZero() ? Optional.empty() : Optional.of(recorder(watchdog));
+    recording = recorder.map(r -> new RecordingLoop(r, interval, watchdog, this::records, timing));
+    leases = leases();
+    Runnable search = () -> recorder.ifPresent(Recorder::noteNewBackup);
+    owner =
+        new StoreOwner(
+            known, store.history, store::marker, store.chunks, timing, queue::request, search);
+    OtherHistory others = new OtherHistory(store.history.witness(), member, store.points, timing);
+    survey = new StoreSurvey(known, store.reader, owner, others, store::marker);
+    disk = new DiskRounds(store.disks, store.pruner, known.status(), timing);
+    runner = runner(cores);
+    scheduler = new BackupScheduler(settings, queue, runner, member, duty, recorder, timing);
+    repair = new BackupRepair(settings, majority, runner, scheduler, survey, timing);
+    check =
+        recording.map(
+            loop ->
+                new RecordingCheck(
+                    settings, known, member, store.chunks, duty, loop, scheduler::report, timing));
+  }
+
+  private MajorityCheck majority() {
+    return new MajorityCheck(
+        () -> Optional.ofNullable(comparison.get()),
+        new PendingMarks(settings.files().contradicted(), member::mayHaveLed),
+        member,
+        known::open,
+        work -> timing.once(Duration.ZERO, "the comparison after a backup", work));
+  }
+
+  private Recorder recorder(StoreWatchdog watchdog) {
+    Recorder.Sources sources = store.sources(watchdog::open);
+    Recorder made =
+        new Recorder(
+            settings.deltaInterval(), sources, timing, queue::request, known.status()::recorded);
+    made.watchUsers(store.users);
+    made.measureBacklogIn(settings.database());
+    made.discardWhile(majority::isContradicted);
+    made.onLoss(known.status()::happened);
+    made.onRollback(store.history::reportRollback);
+    return made;
+  }
+
+  /** The changes of a member that differs may be as wrong as its backups. */
+  private boolean records() {
+    return duty.leads() && !majority.isContradicted();
+  }
+
+  /** There is one record for each cluster ID, and it belongs to the history that restores use. */
+  private LeaseRounds leases() {
+    LeaseStore records = new LeaseStore(store.chunks);
+    return new LeaseRounds(
+        new LeaseRecorder(known::open, records, store.parts.changes(), member, timing),
+        () -> duty.leads() && !store.history.isDiverged(),
+        known.status(),
+        timing);
+  }
+
+  private BackupRunner runner(int cores) {
+    SnapshotCipher cipher = store.parts.cipher();
+    IntSupplier random = store.random::nextInt;
+    BackupMaker maker =
+        new BackupMaker(
+            settings, owner, majority, store.points, cipher, cores, timing, random, this::begins);
+    FileBackup full = new FileBackup(settings, owner, cipher, cores, timing, random);
+    Recorder.Sources sources = store.sources(store::openUnreserved);
+    RemainsKeeper remains =
+        new RemainsKeeper(settings, store.parts.restore(), sources, store.points, majority, full);
+    return new BackupRunner(known, maker, remains, store.pruner, disk, survey, timing);
+  }
+
+  /** The changes before a backup are stored first, so that a standby finds none missing. */
+  private void begins(long revision) {
+    recorder.ifPresent(present -> present.flush(revision));
+    leases.noteBackup();
+  }
+
+  void start(Function<Schedule.Job, Schedule> schedule) {
+    duty.start();
+    runner.watch();
+    repair.start();
+    leases.start();
+    if (settings.isFolder()) {
+      disk.start(runner::shorten, () -> queue.request(BackupCause.SPACE_FREED));
+    }
+    if (!settings.interval().isZero()) {
+      scheduler.start(schedule, known.status());
+      recording.ifPresent(RecordingLoop::start);
+      check.ifPresent(RecordingCheck::start);
+      if (recorder.isPresent() && !settings.keepChanges().isZero()) {
+        var unused = schedule.apply(merging(recorder.get()).job());
+      }
+    }
+  }
+
+  private MergeRounds merging(Recorder of) {
+    ChunkMerger merger = new ChunkMerger(store.chains, store.chunks, timing);
+    return new MergeRounds(known, merger, member, of.reach()::stored, duty::leads, store.traffic);
+  }
+
+  void close() {
+    leases.close();
+    disk.close();
+    check.ifPresent(RecordingCheck::close);
+    recording.ifPresent(RecordingLoop::close);
+    duty.close();
+  }
+}

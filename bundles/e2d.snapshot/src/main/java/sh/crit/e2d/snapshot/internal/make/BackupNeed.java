@@ -1,0 +1,166 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.delta.Chain;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Gathers the facts for {@link BackupPolicy#due}. They come from the store, so a restart or a new
+ * leader neither causes a backup nor puts one off. One call at a time.
+ */
+final class BackupNeed {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupNeed.class);
+
+  /** An earlier e2d takes the store from a cluster that has made no backup for a day. */
+  private static final Duration LIFE = Duration.ofHours(12);
+
+  /** A backup from further in the future was made by a wrong clock. */
+  private static final Duration CLOCKS = Duration.ofMinutes(10);
+
+  private final BackupSettings settings;
+  private final OwnMember member;
+  private final InstantSource clock;
+  private Expected awaited = new Expected("", 0, Instant.EPOCH);
+
+  /** A revision that the member had at that time, and that is to follow that backup. */
+  private record Expected(String backup, long revision, Instant since) {}
+
+  BackupNeed(BackupSettings settings, OwnMember member, InstantSource clock) {
+    this.settings = settings;
+    this.member = member;
+    this.clock = clock;
+  }
+
+  /**
+   * The cluster's last usable backup, with its changes if those can be read.
+   *
+   * @param keys how the member's keys compare with it; unknown at another revision
+   */
+  record Last(Entry backup, Optional<Chain> chain, OwnMember.Lineage keys) {}
+
+  Optional<BackupCause> due(
+      BackupCause cause, Catalog catalog, Listing listing, Optional<Last> found, Origin now)
+      throws E2dException {
+    if (found.isEmpty()) {
+      return BackupPolicy.due(cause, Optional.empty());
+    }
+    Last last = found.get();
+    BackupPolicy.LastBackup facts =
+        new BackupPolicy.LastBackup(
+            last.keys() == OwnMember.Lineage.SAME,
+            last.backup().origin().index() == now.index(),
+            cause == BackupCause.CHECK ? changes(listing, last, now) : Optional.empty(),
+            defect(listing, last, now));
+    Optional<BackupCause> due = BackupPolicy.due(cause, Optional.of(facts));
+    // This costs a request, so it is asked last.
+    return due.isPresent() || isThere(catalog.store(), last.backup())
+        ? due
+        : Optional.of(BackupCause.UNREADABLE);
+  }
+
+  private Optional<BackupPolicy.Changes> changes(Listing listing, Last last, Origin now)
+      throws E2dException {
+    Optional<Chain> whole =
+        last.chain().filter(c -> c.reach() <= now.revision() && c.broken().isEmpty());
+    if (whole.isEmpty()
+        || last.keys() == OwnMember.Lineage.OTHER
+        || lacksChanges(whole.get(), now)) {
+      return Optional.empty();
+    }
+    Entry base = whole.get().base();
+    return Optional.of(
+        new BackupPolicy.Changes(
+            whole.get().bytes(),
+            base.databaseBytes().orElse(0),
+            listing.entries().stream().filter(base::sameTimeline).noneMatch(this::isRecent),
+            whole.get().leads() && hasLostMember(base)));
+  }
+
+  private Optional<BackupCause> defect(Listing listing, Last last, Origin now) {
+    Entry backup = last.backup();
+    if (last.chain().filter(chain -> hasWrongTime(listing, chain)).isPresent()) {
+      return Optional.of(BackupCause.WRONG_CLOCK);
+    }
+    if (backup.origin().lacksAuth(now.authVersion())) {
+      return Optional.of(BackupCause.USERS_CHANGED);
+    }
+    if (backup.origin().hasOtherEtcd(now.etcdVersion())) {
+      return Optional.of(BackupCause.ETCD_UPGRADED);
+    }
+    return showsLife(listing, backup)
+        ? Optional.of(BackupCause.SIGN_OF_LIFE)
+        : backup.newerVersion().map(any -> BackupCause.UNREADABLE);
+  }
+
+  private boolean hasWrongTime(Listing listing, Chain chain) {
+    Instant last = chain.time(chain.reach()).orElse(Instant.EPOCH);
+    return new WrongTimes(listing, clock.instant()).needsBackup(chain.base(), last, chain.reach());
+  }
+
+  /**
+   * Whether the store still gives the backup out. S3 lists one that a lifecycle rule has archived
+   * like any other.
+   */
+  private static boolean isThere(Store store, Entry backup) throws E2dException {
+    try (InputStream in = store.read(backup.object(), 0)) {
+      return in.read() >= 0;
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE, ErrorCode.NOT_FOUND);
+      LOG.warn("{}; a new backup is made", e.getMessage());
+      return false;
+    } catch (IOException e) {
+      throw Failures.ofStore("snapshot.make", store.url(backup.object()), "cannot be read", e);
+    }
+  }
+
+  /** Whether a backup is only needed to show other clusters that this one still exists. */
+  private boolean showsLife(Listing before, Entry own) {
+    return own.time().isBefore(clock.instant().minus(LIFE))
+        && before.entries().stream()
+            .anyMatch(e -> e.origin().timeline().diverged() && !e.sameCluster(own));
+  }
+
+  private boolean lacksChanges(Chain chain, Origin now) {
+    if (!awaited.backup().equals(chain.base().id()) || chain.reach() >= awaited.revision()) {
+      awaited = new Expected(chain.base().id(), now.revision(), clock.instant());
+    }
+    Duration timeout = settings.interval().dividedBy(2).plus(settings.deltaInterval());
+    return Duration.between(awaited.since(), clock.instant()).abs().compareTo(timeout) > 0;
+  }
+
+  private boolean isRecent(Entry backup) {
+    Instant now = clock.instant();
+    return backup.verified().isPresent()
+        && backup.time().isAfter(now.minus(BackupPolicy.lifetime(settings.interval())))
+        && backup.time().isBefore(now.plus(CLOCKS));
+  }
+
+  /** It may have been replaced because its data differed, which this node need not have heard. */
+  private boolean hasLostMember(Entry base) throws E2dException {
+    Set<Long> former = new HashSet<>(base.agreement().agreed());
+    former.add(base.agreement().member());
+    member.members().forEach(present -> former.remove(present.id()));
+    return former.stream().anyMatch(id -> id != 0);
+  }
+}

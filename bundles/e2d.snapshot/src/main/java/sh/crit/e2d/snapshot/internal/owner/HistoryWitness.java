@@ -1,0 +1,43 @@
+package sh.crit.e2d.snapshot.internal.owner;
+
+import java.util.Optional;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.Party;
+
+/** Gathers the evidence for the history rule. Nodes and companions have different sources. */
+public interface HistoryWitness {
+  /**
+   * Compares the cluster with the store. One thread at a time.
+   *
+   * @param reported whether the cluster is already taken for rolled back
+   */
+  Set<Evidence> examine(Listing listing, Party cluster, boolean reported) throws E2dException;
+
+  /** Saves the decision, and returns the cluster as the owner's record has to name it. */
+  Party remember(Listing listing, Party cluster, HistoryRelation decided) throws E2dException;
+
+  /** Adds from where a cluster was restored that has not made the head. */
+  Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)
+      throws E2dException;
+
+  /** Whether a recovery or a restore has raised the revision between two states. */
+  boolean hasJumped(Origin last, Origin now);
+
+  /** Returns this cluster's ID if the history is another one's. Any process may ask. */
+  Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException;
+
+  /** Whether a command cannot tell for which cluster it runs. */
+  default boolean isUnidentified() {
+    return false;
+  }
+
+  /** The command with which an operator returns to a state. */
+  String restoreCommand(String state);
+}

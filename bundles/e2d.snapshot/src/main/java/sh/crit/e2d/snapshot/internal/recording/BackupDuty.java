@@ -1,0 +1,29 @@
+package sh.crit.e2d.snapshot.internal.recording;
+
+import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+
+/** Tells whether it is this node's job to make backups and record changes. Any thread. */
+public interface BackupDuty extends AutoCloseable {
+  /** May block for seconds. */
+  boolean leads();
+
+  /** The same without waiting, given the status of the member. */
+  default boolean leads(EtcdCluster.MemberStatus now) {
+    return now.leaderId() == now.memberId();
+  }
+
+  /** Whether a node that does not lead knows that the leading one uses the same directory. */
+  default boolean provesSharedStore() {
+    return false;
+  }
+
+  default CompanionView view() {
+    return CompanionView.NO_RECORDER;
+  }
+
+  default void start() {}
+
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,96 @@
+package sh.crit.e2d.snapshot.internal.rules;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Decides which node acts on a {@link BackupCause}, and whether a full backup is then due. */
+public final class BackupPolicy {
+  /** Fewer changes are restored in a moment, however small the database is. */
+  private static final long MIN_BYTES = 16 << 20;
+
+  private BackupPolicy() {}
+
+  /** What the leader's node does about a cause. */
+  public enum Action {
+    NOTHING,
+    CHECK_SOON,
+    BACK_UP_SOON,
+    BACK_UP_NOW
+  }
+
+  /**
+   * The cluster's last usable backup in the timeline that it continues.
+   *
+   * @param sameKeys whether it has the cluster's revision and keys
+   * @param sameLog whether nothing else has changed either, such as a lease
+   * @param changes those that follow it; empty if some are missing
+   * @param defect why it has to be renewed even if nothing has changed
+   */
+  public record LastBackup(
+      boolean sameKeys, boolean sameLog, Optional<Changes> changes, Optional<BackupCause> defect) {}
+
+  /** The recorded changes and their backup. Sizes are those before compression. */
+  public record Changes(long bytes, long backupBytes, boolean dayOld, boolean memberLeft) {}
+
+  public static Action ofLeader(BackupCause cause, boolean backupRuns) {
+    return switch (cause.urgency) {
+      case AT_ONCE -> Action.BACK_UP_NOW;
+      case SOON -> Action.BACK_UP_SOON;
+      case UNLESS_RUNNING -> backupRuns ? Action.NOTHING : Action.BACK_UP_SOON;
+      case AT_CHECK -> Action.CHECK_SOON;
+    };
+  }
+
+  /**
+   * Whether another node than the leader's makes the backup itself.
+   *
+   * @param waited how long the cause has lasted
+   * @param promised the time in which the leader's node should have stored the data
+   * @param took how long the last backup took
+   */
+  public static boolean followerStepsIn(
+      BackupCause cause, Duration waited, Duration promised, Duration took) {
+    long millis = waited.toMillis();
+    return switch (cause) {
+      case COMMAND, REPLACE_NEWER -> true;
+      case MEMBER_DIFFERED -> millis >= promised.toMillis();
+      case CHANGES_OVERDUE -> millis >= 2 * promised.plus(took).toMillis();
+      case LEADER_LATE -> millis >= 3 * Math.max(promised.toMillis(), took.toMillis());
+      default -> false;
+    };
+  }
+
+  /** Returns why a backup is due; empty if the last one, with its changes, is still enough. */
+  public static Optional<BackupCause> due(BackupCause cause, Optional<LastBackup> found) {
+    if (found.isEmpty()) {
+      return Optional.of(cause == BackupCause.CHECK ? BackupCause.FIRST_BACKUP : cause);
+    }
+    LastBackup last = found.get();
+    Optional<BackupCause> outdated =
+        switch (cause) {
+          case CHECK ->
+              last.changes()
+                  .map(BackupPolicy::dueDespite)
+                  .orElse(Optional.of(BackupCause.CHANGES_BROKEN));
+          case COMMAND, REPLACE_NEWER -> when(!last.sameKeys() || !last.sameLog(), cause);
+          default -> when(!last.sameKeys(), cause);
+        };
+    return outdated.or(last::defect);
+  }
+
+  private static Optional<BackupCause> dueDespite(Changes changes) {
+    boolean large = changes.bytes() >= Math.max(MIN_BYTES, changes.backupBytes() / 2);
+    return when(large, BackupCause.CHANGES_LARGE)
+        .or(() -> when(changes.dayOld(), BackupCause.DAY_OLD))
+        .or(() -> when(changes.memberLeft(), BackupCause.MEMBER_LEFT));
+  }
+
+  private static Optional<BackupCause> when(boolean applies, BackupCause cause) {
+    return applies ? Optional.of(cause) : Optional.empty();
+  }
+
+  /** The age at which a backup is renewed. It leaves room for the time until the next check. */
+  public static Duration lifetime(Duration interval) {
+    return Duration.ofDays(1).minus(interval.multipliedBy(2));
+  }
+}

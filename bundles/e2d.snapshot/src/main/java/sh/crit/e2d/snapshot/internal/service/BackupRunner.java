@@ -1,0 +1,228 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
+import sh.crit.e2d.snapshot.internal.make.BackupMaker;
+import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.retention.DiskRounds;
+import sh.crit.e2d.snapshot.internal.retention.Pruner;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.status.Views;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+
+/** Makes and deletes backups under the {@link BackupLock}, and reports the results. Any thread. */
+public final class BackupRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRunner.class);
+
+  private static final String EARLY =
+      "the store is full, so backups were deleted before snapshot.keep.all or .changes had passed: enlarge it";
+
+  private final KnownStore known;
+  private final BackupMaker maker;
+  private final RemainsKeeper remains;
+  private final Pruner pruner;
+  private final DiskRounds disk;
+  private final StoreSurvey survey;
+  private final BackupStatus status;
+  private final BackupLock lock;
+
+  public BackupRunner(
+      KnownStore known,
+      BackupMaker maker,
+      RemainsKeeper remains,
+      Pruner pruner,
+      DiskRounds disk,
+      StoreSurvey survey,
+      Timing timing) {
+    this.known = known;
+    this.maker = maker;
+    this.remains = remains;
+    this.pruner = pruner;
+    this.disk = disk;
+    this.survey = survey;
+    this.status = known.status();
+    this.lock = new BackupLock(known, timing);
+  }
+
+  /** From now on, gives up a backup that has stopped making progress. */
+  public void watch() {
+    lock.watch();
+  }
+
+  /** Whether a backup is being made, and makes progress. */
+  public boolean isProgressing() {
+    return lock.isProgressing();
+  }
+
+  /** Makes a backup; {@link #state} reports a failure until the next one. */
+  BackupView make(Topic topic, BackupCause cause, boolean prunes, Consumer<String> progress)
+      throws E2dException {
+    BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, cause, prunes, lines);
+    return status.reported(topic, () -> lock.take(progress, work));
+  }
+
+  private BackupView made(
+      Catalog catalog, BackupCause cause, boolean prunes, Consumer<String> progress)
+      throws E2dException {
+    Instant begin = known.clock().instant();
+    Listing before = catalog.listing();
+    Optional<String> lost = known.used().detectLoss(before);
+    BackupMaker.Made result = makeWithRoom(catalog, before, cause, progress);
+    if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
+      // The cluster was restored again, so the former advice is outdated.
+      status.over(BackupMaker.OLDER_DATA);
+    }
+    for (String incident : List.of(lost.orElse(""), result.incident())) {
+      if (!incident.isEmpty()) {
+        LOG.warn("{}", incident);
+        progress.accept(incident);
+        status.happened(incident);
+      }
+    }
+    status.confirmed(result.storedUntil().orElse(begin));
+    status.tried(Topic.PUBLISHING, result.unpublished());
+    if (prunes && result.fresh()) {
+      pruneAfterwards(catalog);
+    }
+    try {
+      survey.refresh(catalog);
+    } catch (E2dException e) {
+      LOG.debug("the store could not be read again, but the backup is complete", e);
+    }
+    return Views.of(catalog.store(), result.entry());
+  }
+
+  /**
+   * Makes a backup. Old ones are deleted after each new one, so a full store would stay full: then
+   * it is done before, and if that is not enough, as many follow as the new one needs.
+   */
+  private BackupMaker.Made makeWithRoom(
+      Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
+      throws E2dException {
+    for (Listing listing = before; ; listing = catalog.listing()) {
+      try {
+        return maker.make(catalog, listing, cause, progress);
+      } catch (E2dException e) {
+        if (Failures.isReserved(e) && disk.shorten(catalog)) {
+          progress.accept("old backups are deleted to leave room for etcd; begins again");
+          continue;
+        }
+        if (!Failures.isStoreFull(e)) {
+          throw e;
+        }
+        progress.accept("the store is full; deletes old backups, and begins again");
+        if (pruner.run(catalog, false).isEmpty()) {
+          makeRoom(catalog, e);
+        }
+      }
+    }
+  }
+
+  private void makeRoom(Catalog catalog, E2dException full) throws E2dException {
+    int deleted = pruner.makeRoom(catalog);
+    if (deleted == 0) {
+      throw new E2dException(
+          full.code(),
+          "snapshot.make",
+          known.url(),
+          full.getMessage()
+              + "; snapshot.keep asks for all backups that are there: enlarge the store, or keep"
+              + " fewer",
+          full);
+    }
+    LOG.warn("{}; deleted: {}", EARLY, deleted);
+    status.happened(EARLY);
+  }
+
+  /** Shortens the history for etcd's sake, when no backup is under way. */
+  public void shorten() throws E2dException {
+    lock.take(
+        line -> {},
+        (catalog, lines) -> {
+          boolean shortened = disk.shorten(catalog);
+          if (shortened) {
+            // The copy of the newest may fit only now.
+            status.tried(Topic.PUBLISHING, maker.publish(catalog, false, lines));
+          }
+          return shortened;
+        });
+  }
+
+  /** Deletes old backups. A failure does not affect the new one. */
+  private void pruneAfterwards(Catalog catalog) {
+    try {
+      pruner.run(catalog, false);
+      status.tried(Topic.PRUNING, "");
+    } catch (E2dException e) {
+      LOG.warn("old backups are not deleted: {}", e.getMessage());
+      status.tried(Topic.PRUNING, e.getMessage());
+    }
+  }
+
+  List<BackupView> prune(boolean dryRun) throws E2dException {
+    return lock.take(
+        line -> {},
+        (catalog, lines) ->
+            pruner.run(catalog, dryRun).stream()
+                .map(entry -> Views.of(catalog.store(), entry))
+                .toList());
+  }
+
+  /**
+   * Writes the marks when no backup is under way, and takes a marked one from the published name.
+   */
+  void finishMarks(PendingMarks marks) throws E2dException {
+    marks.remove(
+        lock.take(
+            line -> {},
+            (catalog, lines) -> {
+              List<Contradiction> written = marks.all();
+              marks.write(catalog);
+              Listing listing = survey.refresh(catalog);
+              if (listing.entries().stream().anyMatch(Entry::isContradicted)) {
+                // If this fails, the backup that follows is published.
+                maker.publish(catalog, false, lines);
+              }
+              return written;
+            }));
+  }
+
+  /** It does not wait for a backup that is under way, which may wait for the other members. */
+  void storeRemains() throws E2dException {
+    showStored(remains.storeStopped());
+  }
+
+  /**
+   * Stores what the member has while its etcd runs without a quorum, and returns whether it did.
+   */
+  boolean storeSurvivor(boolean mayBackUp) throws E2dException {
+    long revision = status.reported(Topic.SURVIVOR, () -> remains.storeRunning(mayBackUp));
+    showStored(revision);
+    return mayBackUp || revision > 0;
+  }
+
+  private void showStored(long revision) {
+    try {
+      if (survey.refresh().best().filter(e -> e.origin().revision() < revision).isPresent()) {
+        status.changesSeen(revision);
+      }
+    } catch (E2dException e) {
+      LOG.debug("the store could not be read again, but it has the member's data", e);
+    }
+  }
+}

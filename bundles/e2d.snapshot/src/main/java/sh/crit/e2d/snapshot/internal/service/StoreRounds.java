@@ -1,0 +1,130 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule;
+import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+
+/** The regular reading of the store on every node, and the scheduled restore tests. */
+public record StoreRounds(
+    BackupSettings settings,
+    OwnMember member,
+    SnapshotService service,
+    StoreSurvey survey,
+    BackupScheduler scheduler,
+    FollowerBackups follower,
+    Runnable housekeeping,
+    Timing timing) {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreRounds.class);
+
+  /** How soon every node notices what others did to the store. */
+  private static final Duration LOOK = Duration.ofMinutes(5);
+
+  /** By then a new leader has made its first backup, unless that fails. */
+  private static final Duration BEFORE_FIRST_LOOK = Duration.ofMinutes(1);
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  private static final Duration BEFORE_FIRST_DRILL = Duration.ofMinutes(5);
+
+  public void start(Consumer<Job> schedule) {
+    pollSoon();
+    schedule.accept(
+        new Job(
+            "check of the backups",
+            LOOK,
+            BEFORE_FIRST_LOOK,
+            () -> true,
+            this::checkStore,
+            t -> {}));
+    Duration interval = settings.drillInterval();
+    if (!interval.isZero()) {
+      Schedule.Work drill = this::drillUnlessDone;
+      schedule.accept(
+          new Job("restore test", interval, BEFORE_FIRST_DRILL, scheduler::leads, drill, t -> {}));
+    }
+  }
+
+  private void pollSoon() {
+    timing.once(POLL_INTERVAL, "the first reading of the backups", this::poll);
+  }
+
+  /**
+   * Reads the store as soon as the member answers, because people look at the status right after a
+   * start. A failure is left to the regular check.
+   */
+  private void poll() {
+    boolean answers = false;
+    try {
+      member.status();
+      answers = true;
+      service.list();
+    } catch (E2dException e) {
+      LOG.debug("the status does not know the backups yet", e);
+      if (!answers) {
+        pollSoon();
+      }
+    }
+  }
+
+  /**
+   * Reads the store, for the status. The leader's node makes a backup at once if a restore would
+   * not use one of this cluster, as when the store was emptied.
+   */
+  private void checkStore() throws E2dException {
+    housekeeping.run();
+    Listing listing;
+    try {
+      listing = survey.refresh();
+    } catch (E2dException e) {
+      follower.rest();
+      throw e;
+    }
+    if (settings.interval().isZero()) {
+      return;
+    }
+    if (!scheduler.leads()) {
+      follower.backUpIfLate(listing);
+      return;
+    }
+    follower.rest();
+    EtcdCluster.MemberStatus now = member.status();
+    if (listing.verifiedOf(now.clusterId()).isEmpty()) {
+      scheduler.asLeader(BackupCause.FIRST_BACKUP);
+    } else if (listing
+        .headOf(now.clusterId())
+        .filter(last -> last.origin().hasOtherEtcd(now.version()))
+        .isPresent()) {
+      scheduler.asLeader(BackupCause.ETCD_UPGRADED);
+    }
+  }
+
+  /** Starts a restore test, unless another node has made one recently. */
+  private void drillUnlessDone() throws E2dException {
+    Duration half = settings.drillInterval().dividedBy(2);
+    Instant longAgo = timing.instant().minus(half);
+    // A time in the future comes from a clock that was wrong.
+    Instant soon = timing.instant().plus(half);
+    String cluster = HexId.format(member.status().clusterId());
+    boolean done =
+        service.list().stream()
+            .filter(backup -> backup.clusterId().equals(cluster))
+            .filter(backup -> !backup.drilled().isEmpty())
+            .map(backup -> Instant.parse(backup.drilled()))
+            .anyMatch(drilled -> drilled.isAfter(longAgo) && drilled.isBefore(soon));
+    if (!done) {
+      service.drillOwn(line -> LOG.debug("restore test: {}", line));
+    }
+  }
+}

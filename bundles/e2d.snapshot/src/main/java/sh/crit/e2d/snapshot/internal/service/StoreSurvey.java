@@ -1,0 +1,120 @@
+package sh.crit.e2d.snapshot.internal.service;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
+import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.make.OtherHistory;
+import sh.crit.e2d.snapshot.internal.make.WrongData;
+import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
+import sh.crit.e2d.snapshot.internal.status.Views;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/** Reads the store, and brings the status up to date. Any thread. */
+public record StoreSurvey(
+    KnownStore known,
+    BackupReader reader,
+    StoreOwner owner,
+    OtherHistory others,
+    StoreOwner.Marker marker) {
+
+  List<BackupView> list() throws E2dException {
+    try (Catalog catalog = known.open()) {
+      Listing listing = catalog.listing();
+      Optional<BackupView> foreign = foreign(catalog, listing);
+      tell(catalog, listing, foreign);
+      return Stream.concat(
+              foreign.stream(),
+              listing.entries().stream()
+                  .map(entry -> Views.listed(catalog.store(), listing, entry)))
+          .toList();
+    }
+  }
+
+  /** Reads the store, for the status. */
+  Listing refresh() throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return refresh(catalog);
+    } catch (E2dException e) {
+      known.status().tried(Topic.READING, e.getMessage());
+      throw e;
+    }
+  }
+
+  public Listing refresh(Catalog catalog) throws E2dException {
+    Listing listing = catalog.listing();
+    tell(catalog, listing, foreign(catalog, listing));
+    return listing;
+  }
+
+  /**
+   * Returns another program's object at the published name, with the reason if it cannot be
+   * restored.
+   */
+  private Optional<BackupView> foreign(Catalog catalog, Listing listing) throws E2dException {
+    Optional<StoredObject> object = catalog.foreign(listing);
+    if (object.isEmpty()) {
+      return Optional.empty();
+    }
+    Entry published = Entry.foreign(BackupObjectNames.FOREIGN_ID, object.get());
+    Optional<E2dException> flaw = reader.peek(catalog.store(), published.object());
+    boolean backup = flaw.filter(e -> e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED).isEmpty();
+    Entry described = published.failed(flaw.map(E2dException::getMessage).orElse(""));
+    return Optional.of(
+        backup
+            ? Views.of(catalog.store(), BackupReader.inspect(catalog.store(), described))
+            : Views.ofFile(catalog.store(), described));
+  }
+
+  private void tell(Catalog catalog, Listing listing, Optional<BackupView> foreign) {
+    BackupStatus status = known.status();
+    Instant now = known.clock().instant();
+    List<String> problems = new ArrayList<>(listing.broken());
+    // A file that is not a backup has no compression either.
+    Optional<BackupView> file = foreign.filter(view -> view.compression().isEmpty());
+    file.map(BackupView::problem).ifPresent(problems::add);
+    if (foreign.isPresent() && file.isEmpty()) {
+      known.used().remember();
+    }
+    known.used().detectLoss(listing).ifPresent(problems::add);
+    listing
+        .best()
+        .flatMap(e -> e.newerVersion().map(why -> catalog.store().url(e.object()) + " " + why))
+        .ifPresent(problems::add);
+    owner.saw(listing);
+    if (!status.has(Topic.OWNERSHIP)) {
+      // An earlier e2d asks nobody, so only its backups tell of it.
+      listing.shared(now).ifPresent(text -> problems.add(known.url() + text));
+      others.warning(catalog, listing).ifPresent(problems::add);
+    }
+    status.doubted(
+        WrongData.problem(listing, marker, now).orElse(""),
+        listing.best().filter(Entry::hasSuspectChanges).isPresent());
+    status.looked(
+        listing
+            .best()
+            .map(entry -> Views.of(catalog.store(), entry))
+            .or(() -> foreign.filter(view -> file.isEmpty()))
+            .orElse(null),
+        listing.entries().stream()
+            .filter(entry -> entry.verified().isPresent())
+            .map(Entry::time)
+            .filter(time -> !WrongTimes.isAhead(time, now))
+            .max(Comparator.naturalOrder()),
+        problems);
+  }
+}
