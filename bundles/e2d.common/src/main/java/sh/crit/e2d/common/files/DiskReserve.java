@@ -6,24 +6,17 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import sh.crit.e2d.common.text.HumanText;
 
 /**
- * The one rule for how much e2d leaves free on a file system that etcd uses or may use.
+ * Measures the {@link DiskSpace} of a directory, and keeps temporary files and exports out of the
+ * reserve.
  *
- * <p>etcd keeps room for its log and for a second database, which it needs to be defragmented or to
- * catch up. A fifth of the disk stays free too, because the kubelet evicts pods below that. Where
- * others have filled the disk that far, e2d takes half of what is left above the kubelet's next
- * threshold. So it goes on working there, and never crosses a threshold itself.
- *
- * <p>A repair is what the room is kept for, so it leaves only enough for the log.
- *
- * <p>The rule assumes the kubelet's default thresholds, and does not count inodes.
+ * <p>These files never push a disk past the kubelet's eviction threshold. If other files already
+ * have, only etcd's share is reserved, so that an operator can still export or undelete. A repair
+ * leaves only enough for etcd's log. Inodes are not counted.
  *
  * @param directory need not exist
  * @param database the size of etcd's database, or 0 if it is unknown
@@ -44,13 +37,8 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   /** The first file of a log, and the one that etcd prepares. */
   public static final long NEW_LOG = 128L << 20;
 
-  /** The five files of its log that etcd keeps, and the one that it prepares. */
-  private static final long GROWN_LOG = 3 * NEW_LOG;
-
   /** How much a guarded stream writes between two checks. */
   private static final long STEP = 1 << 20;
-
-  private static final List<Path> OF_KUBELET = List.of(Path.of("/"), Path.of("/var/lib/kubelet"));
 
   /** File systems that share their space with others of another device number. */
   private static final Set<String> POOLED = Set.of("btrfs", "overlay", "zfs");
@@ -90,49 +78,45 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
    * @param held how much the same work has on this disk already
    */
   public long balance(long held) {
-    Path place = existing(directory);
-    long free = space.at(place);
-    return free - kept(space.total(place), free + held);
+    DiskSpace now = measure(held);
+    return now.free() - kept(now, held);
   }
 
-  /** The bytes that stay free on a disk, of which others leave so much room. */
-  long kept(long size, long room) {
-    long log = Math.min(repair ? NEW_LOG : GROWN_LOG, size / 4);
+  /** Measures the disk, on which the caller's own files take so many bytes. */
+  public DiskSpace measure(long held) {
+    Path place = existing(directory);
+    long threshold = repair ? 0 : space.evictionThreshold(place);
+    return DiskSpace.of(space.total(place), space.at(place), held, database, threshold);
+  }
+
+  private long kept(DiskSpace now, long held) {
     if (repair) {
-      return log;
+      return Math.min(NEW_LOG, now.log());
     }
-    // A database that is larger than all that others have here is on another disk.
-    long copy = Math.min(database, Math.max(0, size - room));
-    long threshold = thresholdBelow(size, room);
-    long ample = Math.max(size / 5, threshold + copy);
-    return Math.max(log + copy, Math.min(ample, (room + threshold) / 2));
+    boolean crossedByOthers = now.free() + held < now.threshold();
+    return crossedByOthers ? now.log() + now.copy() : now.reserved();
   }
 
-  /** The kubelet's thresholds are that for images, that for pods, and those of k3s. */
-  private static long thresholdBelow(long size, long room) {
-    return LongStream.of(15, 10, 5).map(p -> size / 100 * p).filter(t -> t < room).max().orElse(0);
-  }
-
-  /** Whether the second database, for which room is kept, would cross a threshold now. */
+  /** Whether a second database would push the disk past the threshold of a running kubelet. */
   public boolean copyWouldEvict() {
-    Path place = existing(directory);
-    long free = space.at(place);
-    long threshold = thresholdBelow(space.total(place), free);
-    return threshold > 0 && free - database < threshold;
+    DiskSpace now = measure(0);
+    long above = now.free() - now.threshold();
+    return now.threshold() > 0 && above >= 0 && above < database;
   }
 
   /** Fails unless so many more bytes fit. */
   public void require(long bytes, long held) throws ReservedException {
-    Path place = existing(directory);
-    long free = space.at(place);
-    long kept = kept(space.total(place), free + held);
+    DiskSpace now = measure(held);
+    long free = now.free();
+    long kept = kept(now, held);
     if (free - kept < bytes) {
       throw new ReservedException(
-          "%s more are needed and %s are free, but %s are kept for etcd, which leaves %s too little"
+          "%s more are needed and %s are free, but %s are kept for etcd%s, which leaves %s too little"
               .formatted(
                   HumanText.size(bytes),
                   HumanText.size(free),
                   HumanText.size(kept),
+                  kept > now.log() + now.copy() ? " and the kubelet" : "",
                   HumanText.size(bytes + kept - free)));
     }
   }
@@ -172,23 +156,20 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /**
-   * Returns nothing if the disk is known to be neither etcd's nor the kubelet's.
+   * Whether etcd may use the disk of a directory.
    *
    * @param ofEtcd the places of etcd's database and log; empty if they are unknown
    */
-  public Optional<DiskReserve> unlessApart(List<Path> ofEtcd) {
-    Path place = existing(directory);
+  public static boolean mayBeEtcds(Path directory, List<Path> ofEtcd) {
+    if (!ofEtcd.isEmpty()) {
+      return ofEtcd.stream().anyMatch(path -> mayShare(directory, path));
+    }
     try {
-      for (Path other : Stream.concat(ofEtcd.stream(), OF_KUBELET.stream()).toList()) {
-        if (shareSpace(place, existing(other))) {
-          return Optional.of(this);
-        }
-      }
-      boolean apart = !ofEtcd.isEmpty() || REMOTE.matcher(type(place)).matches();
-      return apart ? Optional.empty() : Optional.of(this);
+      return !REMOTE.matcher(type(existing(directory))).matches()
+          || mayShare(directory, Path.of("/"));
     } catch (IOException e) {
       // A container may hide its mounts.
-      return Optional.of(this);
+      return true;
     }
   }
 

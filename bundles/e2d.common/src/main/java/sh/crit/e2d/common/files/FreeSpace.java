@@ -24,9 +24,13 @@ public interface FreeSpace {
     return path.toFile().getTotalSpace();
   }
 
-  /** Whether a running kubelet evicts pods when this file system fills up. */
-  default boolean hasKubelet(Path path) {
-    return true;
+  /** The free bytes below which a running kubelet evicts pods, or 0 if none watches this disk. */
+  default long evictionThreshold(Path path) {
+    return Kubelet.running().stream()
+        .filter(kubelet -> kubelet.watches(path))
+        .mapToLong(kubelet -> kubelet.threshold(total(path)))
+        .max()
+        .orElse(0);
   }
 
   /**

@@ -1,6 +1,7 @@
 package sh.crit.e2d.common.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,24 +16,48 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiskReserveTest {
   @TempDir Path dir;
 
-  @ParameterizedTest(name = "{4}")
+  /** All sizes are in MiB. */
+  private record FakeDisk(long size, long free, long threshold) implements FreeSpace {
+    @Override
+    public long at(Path path) {
+      return free << 20;
+    }
+
+    @Override
+    public long total(Path path) {
+      return size << 20;
+    }
+
+    @Override
+    public long evictionThreshold(Path path) {
+      return threshold << 20;
+    }
+  }
+
+  @ParameterizedTest(name = "{5}")
   @CsvSource({
-    "400,250,10,110,a small disk",
-    "10000,9000,100,2000,a fifth",
-    "10000,7000,2000,3500,a defragmentation stays above the threshold",
-    "1000000,180000,100,165000,a fairly full disk",
-    "1000000,120000,100,110000,others have crossed a threshold",
-    "1000000,500,100,484,only etcd's own room is left",
-    "400,400,2000,100,the database is elsewhere"
+    "400,250,0,10,110,a small disk",
+    "200000,30010,0,100,484,85% full without a kubelet",
+    "10000,7000,1500,2000,3884,a defragmentation stays above the threshold",
+    "10000,1400,1500,100,484,other files have crossed the threshold",
+    "400,400,0,2000,100,the database is elsewhere"
   })
-  void keeps(long size, long room, long database, long mebibytes, String what) {
+  void keeps(long size, long free, long threshold, long database, long kept, String what) {
+    FakeDisk disk = new FakeDisk(size, free, threshold);
     assertEquals(
-        mebibytes << 20, DiskReserve.of(dir, database << 20).kept(size << 20, room << 20), what);
+        (free - kept) << 20, new DiskReserve(dir, disk, database << 20, false).balance(0), what);
   }
 
   @Test
   void aRepairLeavesOnlyTheLog() {
-    assertEquals(DiskReserve.NEW_LOG, DiskReserve.forRepair(dir).kept(1L << 40, 1L << 36));
+    assertEquals(0, new DiskReserve(dir, new FakeDisk(10000, 128, 100), 0, true).balance(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1700,1500,false", "1550,1500,true", "1550,0,false", "1050,1500,false"})
+  void aCopyEvictsOnlyIfItCrossesAThreshold(long free, long threshold, boolean evicts) {
+    FakeDisk disk = new FakeDisk(10000, free, threshold);
+    assertEquals(evicts, new DiskReserve(dir, disk, 100 << 20, false).copyWouldEvict());
   }
 
   @Test
@@ -48,10 +73,8 @@ class DiskReserveTest {
 
   @Test
   void anotherDiskIsFreeOnlyIfEtcdsIsKnown() {
-    DiskReserve other = DiskReserve.of(Path.of("/dev"), 0);
-
-    assertTrue(other.unlessApart(List.of(dir)).isEmpty());
-    assertTrue(other.unlessApart(List.of()).isPresent());
-    assertTrue(DiskReserve.of(dir.resolve("new"), 0).unlessApart(List.of(dir)).isPresent());
+    assertFalse(DiskReserve.mayBeEtcds(Path.of("/"), List.of(Path.of("/dev"))));
+    assertTrue(DiskReserve.mayBeEtcds(Path.of("/dev"), List.of()));
+    assertTrue(DiskReserve.mayBeEtcds(dir.resolve("new"), List.of(dir)));
   }
 }

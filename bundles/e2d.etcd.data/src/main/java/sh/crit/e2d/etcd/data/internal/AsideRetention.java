@@ -6,11 +6,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.files.FileTree;
 
 /**
@@ -55,32 +58,55 @@ final class AsideRetention {
   }
 
   /**
-   * Deletes the oldest until so many bytes fit beside the reserve. The newest of each reason stays,
-   * because it may be the only copy of its data.
+   * Deletes the oldest until so many bytes fit beside the reserve, but only if that ends a {@link
+   * DiskSpace#shortfall}. The newest of each reason stays, because it may be the only copy of its
+   * data.
    *
    * @return whether room is still missing, and the data that stays takes some
    */
   synchronized boolean giveWay(DiskReserve reserve, long needed) {
     try {
-      List<Path> left = new ArrayList<>(Files.isDirectory(aside) ? oldestFirst() : List.of());
-      while (!left.isEmpty() && isShort(reserve, needed)) {
-        Path oldest = left.remove(0);
-        if (!oldest.equals(justMoved)
-            && left.stream().anyMatch(later -> reason(later).equals(reason(oldest)))) {
-          FileTree.deleteGradually(oldest);
-          LOG.warn("{} is deleted early, because etcd needs the room", oldest);
+      long held = FileTree.size(aside);
+      if (held == 0) {
+        return false;
+      }
+      DiskSpace disk = reserve.measure(held).after(needed);
+      List<Path> victims = new ArrayList<>();
+      long freed = 0;
+      for (Path oldest : expendable()) {
+        if (disk.shortfall() == 0) {
+          break;
+        }
+        victims.add(oldest);
+        freed += FileTree.size(oldest);
+        if (freed >= disk.shortfall()) {
+          deleteEarly(victims);
+          disk = disk.after(-freed);
+          victims.clear();
+          freed = 0;
         }
       }
-      return isShort(reserve, needed);
+      return disk.shortfall() > 0;
     } catch (IOException e) {
       LOG.debug("old member data below {} cannot make room", aside, e);
       return false;
     }
   }
 
-  private boolean isShort(DiskReserve reserve, long needed) throws IOException {
-    long held = FileTree.size(aside);
-    return held > 0 && reserve.balance(held) < needed;
+  private List<Path> expendable() throws IOException {
+    List<Path> all = oldestFirst();
+    Map<Optional<String>, Path> newest = new HashMap<>();
+    all.forEach(path -> newest.put(reason(path), path));
+    return all.stream()
+        .filter(path -> !path.equals(justMoved) && !newest.containsValue(path))
+        .toList();
+  }
+
+  private static void deleteEarly(List<Path> victims) throws IOException {
+    for (Path victim : victims) {
+      FileTree.deleteGradually(victim);
+      LOG.warn("{} is deleted early, because etcd needs the room", victim);
+    }
   }
 
   private static Optional<String> reason(Path path) {

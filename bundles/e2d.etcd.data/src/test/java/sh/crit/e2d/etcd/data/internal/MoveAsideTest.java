@@ -225,10 +225,14 @@ class MoveAsideTest {
       assertTrue(data.makeRoom().orElseThrow().contains("no room for the next file of its log"));
       assertEquals(3, aside().size());
 
-      assertFalse(data.copyWouldEvict(20 << 20));
       disk.take(160);
-      assertTrue(data.copyWouldEvict(20 << 20));
+      assertFalse(data.copyWouldEvict(20 << 20), "no kubelet watches this disk");
       assertTrue(data.makeRoom().orElseThrow().contains("former data"));
+      assertEquals(3, aside().size(), "a few bytes would not help etcd");
+
+      disk.take(145);
+      Files.write(files.aside().resolve("20260101T000002Z-removed/db"), new byte[10 << 20]);
+      assertFalse(data.makeRoom().orElseThrow().contains("former data"));
       assertEquals(List.of("20260101T000001Z-corrupt", "20260101T000003Z-removed"), aside());
     }
   }

@@ -7,7 +7,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.DiskReserve;
-import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -18,9 +17,9 @@ import sh.crit.e2d.snapshot.internal.store.StoreFolder;
 import sh.crit.e2d.spi.notice.Loop;
 
 /**
- * Watches a store on a disk that etcd may use. It warns first, then shortens the history so that
- * the next backup fits, and has a backup made as soon as there is room after a refusal. Every node
- * does this, because each may have a directory of its own, and its etcd grows.
+ * Watches a store on a disk that etcd or a kubelet needs. It warns first, then shortens the history
+ * so that the next backup fits, and has a backup made as soon as there is room after a refusal.
+ * Every node does this, because each may have a directory of its own, and its etcd grows.
  */
 public final class DiskRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskRounds.class);
@@ -45,20 +44,6 @@ public final class DiskRounds implements AutoCloseable {
   /** The size of the store before it was shortened, and when that was. */
   private record Shortened(long held, Duration time) {}
 
-  /** The bytes that the store has, that it may still take, and that its next backup needs. */
-  private record Budget(long held, long balance, long next) {
-    /** What is missing for the next backup, its published copy, and the changes until then. */
-    long missing() {
-      long changes = Math.min(DiskReserve.LOG_FILE, Math.max(0, held + balance) / 8);
-      return 2 * next + changes - balance;
-    }
-
-    /** Whether a history of this size could not grow by a third. */
-    boolean isTightFor(long history) {
-      return history + history / 3 > held - missing();
-    }
-  }
-
   public DiskRounds(LocalDisks disks, Pruner pruner, BackupStatus status, Timing timing) {
     this.disks = disks;
     this.pruner = pruner;
@@ -78,13 +63,21 @@ public final class DiskRounds implements AutoCloseable {
 
   private Duration turn(Schedule.Work shorten, Runnable backUp) {
     Optional<StoreFolder> folder = disks.own();
-    if (folder.flatMap(StoreFolder::reserve).isEmpty()) {
+    if (folder.flatMap(StoreFolder::space).isEmpty()) {
       warn("");
+      // The kubelet for which a backup was refused may have stopped.
+      if (folder.isPresent() && folder.get().takeRefusal()) {
+        backUp.run();
+      }
       return folder.isEmpty() ? SOONEST : LATEST;
     }
     // While the cluster is down, any backup may be the one that somebody is about to restore.
     boolean serves = disks.askMember();
-    Budget now = budget(folder.get());
+    Optional<StoreBudget> budget = folder.flatMap(this::budget);
+    if (budget.isEmpty()) {
+      return SOONEST;
+    }
+    StoreBudget now = budget.get();
     boolean recent = timing.elapsed().minus(last.time()).compareTo(REMEMBERED) < 0;
     boolean tight = now.isTightFor(Math.max(now.held(), recent ? last.held() : 0));
     warn(tight ? advice(folder.get()) : "");
@@ -95,7 +88,7 @@ public final class DiskRounds implements AutoCloseable {
         status.tried(Topic.PRUNING, e.getMessage());
       }
     }
-    if (now.balance() > now.next() && folder.get().takeRefusal()) {
+    if (now.disk().balance() > now.next() && folder.get().takeRefusal()) {
       backUp.run();
     }
     long seconds = Math.min(LATEST.toSeconds(), -now.missing() / FASTEST);
@@ -116,28 +109,30 @@ public final class DiskRounds implements AutoCloseable {
     status.tried(Topic.DISK, now);
   }
 
-  private Budget budget(StoreFolder folder) {
+  private Optional<StoreBudget> budget(StoreFolder folder) {
     BackupView newest = status.state(timing.instant(), true).newest();
-    boolean known = newest != null && newest.size() > 0;
-    double packed = known ? (double) newest.storedSize() / newest.size() : 1;
-    folder.expect((long) (disks.database() * packed));
-    long held = folder.held();
-    long balance = folder.reserve().map(disk -> disk.balance(held)).orElse(FreeSpace.UNKNOWN);
-    return new Budget(held, balance, folder.nextBackup());
+    if (newest != null && newest.size() > 0) {
+      folder.expect((long) ((double) disks.database() * newest.storedSize() / newest.size()));
+    } else {
+      // The size of the database would overstate a compressed backup, and cost history.
+      folder.expect(folder.published());
+    }
+    return folder.space().map(disk -> new StoreBudget(disk, folder.held(), folder.nextBackup()));
   }
 
-  /** Deletes old backups until the next one fits, and returns whether there were any. */
+  /** Deletes old backups if {@link StoreBudget} says so, and returns whether any were deleted. */
   public boolean shorten(Catalog catalog) throws E2dException {
     Optional<StoreFolder> folder = disks.own();
-    if (folder.isEmpty()) {
+    folder.ifPresent(StoreFolder::changed);
+    Optional<StoreBudget> budget = folder.flatMap(this::budget);
+    if (budget.isEmpty()) {
       return false;
     }
-    folder.get().changed();
-    Budget now = budget(folder.get());
-    // If something else has filled the disk, the loss of a small history would help nobody.
-    long worthwhile = Math.min(DiskReserve.LOG_FILE, now.next() - now.balance());
-    boolean deleted = now.missing() > 0 && pruner.giveWay(catalog, now.missing(), worthwhile);
-    folder.get().noteShortest(now.missing() > 0 && !deleted);
+    StoreBudget now = budget.get();
+    Optional<StoreBudget.Deletion> due = now.deletion();
+    boolean deleted =
+        due.isPresent() && pruner.giveWay(catalog, due.get().wanted(), due.get().least());
+    folder.get().noteShortest(due.isPresent() && !deleted);
     if (deleted) {
       folder.get().changed();
       last = new Shortened(now.held(), timing.elapsed());

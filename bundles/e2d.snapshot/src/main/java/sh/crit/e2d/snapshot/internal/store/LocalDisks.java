@@ -58,12 +58,15 @@ public final class LocalDisks {
 
   /** Empty for a disk that neither etcd nor a kubelet needs. */
   public Optional<DiskReserve> reserve(Path directory, long databaseBytes) {
+    boolean ofEtcd = isEtcds(directory);
+    return Optional.of(new DiskReserve(directory, disks, ofEtcd ? databaseBytes : 0, false))
+        .filter(reserve -> ofEtcd || reserve.measure(0).threshold() > 0);
+  }
+
+  boolean isEtcds(Path directory) {
     Path log = settings.database().resolveSibling("../wal").normalize();
     boolean known = member.hasLogAt(log);
-    List<Path> ofEtcd = known ? List.of(settings.database(), log) : List.of();
-    return disks.isEtcds(directory, ofEtcd)
-        ? Optional.of(new DiskReserve(directory, disks, databaseBytes, false))
-        : Optional.empty();
+    return disks.isEtcds(directory, known ? List.of(settings.database(), log) : List.of());
   }
 
   /** Makes a store leave the reserve if it is a directory. */

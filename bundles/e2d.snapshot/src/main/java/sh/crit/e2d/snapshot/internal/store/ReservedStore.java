@@ -21,7 +21,7 @@ import sh.crit.e2d.spi.storage.Upload;
 record ReservedStore(Store store, StoreFolder folder) implements Store {
   /** It has no figures, so that it is logged once. */
   private static final String REFUSAL =
-      "the rest of the disk is kept for etcd; free some space, or use a store on another disk";
+      "the rest of the disk is kept for etcd or the kubelet; free some space, or use a store on another disk";
 
   @Override
   public Upload write(String name) throws E2dException {
@@ -46,7 +46,7 @@ record ReservedStore(Store store, StoreFolder folder) implements Store {
     DiskReserve.RoomCheck check =
         (bytes, written) -> {
           long rest = Math.max(bytes, least - written);
-          if (reserve.get().balance(held + written) < rest + left) {
+          if (reserve.get().measure(held + written).balance() < rest + left) {
             if (backup) {
               folder.backupExceeds(written + rest);
             }
@@ -83,7 +83,7 @@ record ReservedStore(Store store, StoreFolder folder) implements Store {
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
     long bytes = folder.sizeOf(from);
-    if (folder.reserve().filter(disk -> disk.balance(folder.held()) < bytes).isPresent()) {
+    if (folder.space().filter(disk -> disk.balance() < bytes).isPresent()) {
       ReservedException refusal = new ReservedException(REFUSAL);
       throw Failures.ofStore("snapshot.store", url(to), "cannot be written", refusal);
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 
 /** What a store in a directory takes of its disk, and what it may still take. Any thread. */
@@ -34,8 +35,23 @@ public final class StoreFolder {
   }
 
   /** The folder of the history may be a link to another disk. */
-  public Optional<DiskReserve> reserve() {
+  Optional<DiskReserve> reserve() {
     return local.reserve(newest.resolveSibling(names().folder()), local.database());
+  }
+
+  /** Measures the disk; empty if neither etcd nor a kubelet needs it. */
+  public Optional<DiskSpace> space() {
+    return reserve()
+        .map(
+            reserve -> {
+              DiskSpace space = reserve.measure(held());
+              return local.isEtcds(reserve.directory()) ? space : space.withoutEtcd();
+            });
+  }
+
+  /** The size of the published copy of the newest backup, or 0 if there is none. */
+  public long published() {
+    return disks.size(newest);
   }
 
   BackupObjectNames names() {
@@ -52,7 +68,7 @@ public final class StoreFolder {
   }
 
   private long measure() {
-    return disks.size(newest) + sizeOf(names().folder()) + sizeOf(names().changes());
+    return published() + sizeOf(names().folder()) + sizeOf(names().changes());
   }
 
   /** The size of an object, or of a folder of objects. */
@@ -84,7 +100,7 @@ public final class StoreFolder {
    * has little more than its newest backup and the copy of that would gain nothing by it.
    */
   long leftByChanges() {
-    long surplus = held() - disks.size(newest) - nextBackup();
+    long surplus = held() - published() - nextBackup();
     return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
   }
 

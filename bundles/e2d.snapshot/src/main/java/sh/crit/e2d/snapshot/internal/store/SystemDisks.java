@@ -28,7 +28,7 @@ final class SystemDisks implements Disks {
 
   @Override
   public boolean isEtcds(Path directory, List<Path> ofEtcd) {
-    return DiskReserve.of(directory, 0).unlessApart(ofEtcd).isPresent();
+    return DiskReserve.mayBeEtcds(directory, ofEtcd);
   }
 
   /** A pod does not see the processes of its machine. */

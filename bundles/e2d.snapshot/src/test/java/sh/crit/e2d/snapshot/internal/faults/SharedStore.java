@@ -145,8 +145,8 @@ final class SharedStore implements Disks {
   }
 
   @Override
-  public boolean hasKubelet(Path path) {
-    return false;
+  public long evictionThreshold(Path path) {
+    return 0;
   }
 
   @Override

@@ -1,0 +1,46 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.util.Optional;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskSpace;
+
+/**
+ * Decides how much a store may hold on a disk that etcd or a kubelet needs, and when old backups
+ * are deleted early. All methods are pure functions.
+ *
+ * @param held the bytes in the store
+ * @param next the expected size of the next backup
+ */
+record StoreBudget(DiskSpace disk, long held, long next) {
+  /** Free {@code wanted} bytes if possible, but delete nothing unless that frees {@code least}. */
+  record Deletion(long wanted, long least) {}
+
+  /** The most that the store may hold. It never grows as other files fill the disk. */
+  long limit() {
+    return Math.max(0, held + disk.balance());
+  }
+
+  /** The bytes missing for the next backup, its published copy, and the changes until then. */
+  long missing() {
+    long changes = Math.min(DiskReserve.LOG_FILE, limit() / 8);
+    return 2 * next + changes - disk.balance();
+  }
+
+  /** Whether a history of this size could not grow by a third. */
+  boolean isTightFor(long history) {
+    return history + history / 3 > held - missing();
+  }
+
+  /**
+   * A deletion must meet a need of etcd or the kubelet, or let backups go on beside the reserve.
+   */
+  Optional<Deletion> deletion() {
+    long shortfall = disk.shortfall();
+    if (shortfall > 0) {
+      return Optional.of(new Deletion(shortfall, shortfall));
+    }
+    return missing() > 0
+        ? Optional.of(new Deletion(missing(), Math.max(0, next - disk.balance())))
+        : Optional.empty();
+  }
+}
