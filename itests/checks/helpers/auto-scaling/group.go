@@ -132,6 +132,14 @@ func (g *group) kill(instances ...*instance) {
 	g.bury(instances...)
 }
 
+// stop powers instances off, and keeps their disks.
+func (g *group) stop(instances ...*instance) {
+	powerOff(instances...)
+	for _, i := range instances {
+		g.enter(i, "stopped", "Standby", "Standby")
+	}
+}
+
 func powerOff(instances ...*instance) {
 	var all sync.WaitGroup
 	for _, i := range instances {

@@ -3,8 +3,12 @@ package main
 // In these cases, machines or the platform fail without a warning.
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 	"time"
+
+	etcd "go.etcd.io/etcd/client/v3"
 )
 
 // healthCheckTimeout is the default of e2d.
@@ -47,6 +51,40 @@ func killAll(t *trial) {
 	awaitService(time.Minute)
 	t.awaitWhole(patience)
 	t.requireWrites(killed, 15*time.Second)
+}
+
+func stopAll(t *trial) {
+	old := t.voters
+	t.stop(old...)
+	empty := t.launch(t.setup.zones)
+	await("the empty nodes name a stopped instance", patience, func() error {
+		time.Sleep(5 * time.Second)
+		output, _ := empty[0].e2d("status", "-o", "json") // A waiting node has an exit code.
+		return unless(strings.Contains(output, "e2d forget "+old[0].id), "the status does not")
+	})
+	// This is longer than the owner of the store has for its answer.
+	during(45*time.Second, func() { require(takesWrite(empty[0].address) != nil, "the empty nodes have restored") })
+	t.start(old...)
+	t.awaitWhole(patience)
+	t.requireAllWrites()
+	t.requireSameCluster()
+
+	time.Sleep(20 * time.Second) // Changes are stored every 10 s.
+	t.stop(t.voters...)
+	command := []string{"forget"}
+	for _, i := range t.voters {
+		command = append(command, i.id)
+	}
+	await("the stopped instances are given up", patience, func() error {
+		time.Sleep(5 * time.Second)
+		output, err := t.spares[0].e2d(command...)
+		if plan := regexp.MustCompile(`--confirm (\S+)`).FindStringSubmatch(output); plan != nil {
+			_, err = t.spares[0].e2d(append(command, "--confirm", plan[1])...)
+		}
+		return err
+	})
+	t.awaitWhole(patience)
+	require(read("/written/", etcd.WithCountOnly()).Count > 0, "nothing was restored")
 }
 
 func killSurvivor(t *trial) {

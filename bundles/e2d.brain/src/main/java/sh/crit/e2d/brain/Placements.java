@@ -23,6 +23,9 @@ import sh.crit.e2d.api.model.Placement;
  * and tells later nodes.
  */
 public final class Placements {
+  /** Marks the instance of a placement that stands for every node on one machine. */
+  private static final String ANY_NODE_ON = "machine:";
+
   private final Observation seen;
   private final long presentSince;
   private final List<Placement> told;
@@ -38,7 +41,7 @@ public final class Placements {
             .toList();
   }
 
-  private Stream<NodeInfo> present() {
+  Stream<NodeInfo> present() {
     return seen.peers().sightings().stream()
         .filter(s -> s.heardNanos() >= presentSince)
         .map(PeerSighting::info);
@@ -100,6 +103,18 @@ public final class Placements {
         .toList();
   }
 
+  /**
+   * Records that the operator has given up a machine. Unlike the platform's proof, this lasts only
+   * until there is a cluster again or the machine comes back.
+   */
+  public static Placement forgotten(String machine) {
+    return new Placement(ANY_NODE_ON + machine, 0, "", true);
+  }
+
+  boolean isForgotten(String machine) {
+    return all().anyMatch(forgotten(machine)::equals);
+  }
+
   /** The machines about which the platform should be asked. */
   public List<String> inDoubt() {
     return seen.state().placements().stream()
@@ -121,7 +136,9 @@ public final class Placements {
   /** Whether a placement is about this run of a node, or about its machine. */
   public static boolean isOf(Placement placement, NodeInfo node) {
     return placement.instance().equals(node.instance())
-        || announced(node).filter(placement.machine()::equals).isPresent();
+        || announced(node)
+            .filter(id -> id.equals(placement.machine()) || placement.equals(forgotten(id)))
+            .isPresent();
   }
 
   private boolean isPresent(Placement placement) {
@@ -164,6 +181,9 @@ public final class Placements {
 
   /** A placement is kept while a sighting or the local data may ask for it. */
   private boolean matters(Placement placement) {
+    if (placement.instance().startsWith(ANY_NODE_ON)) {
+      return seen.cluster().value().isEmpty();
+    }
     DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
     return seen.peers().sightings().stream().anyMatch(s -> isOf(placement, s.info()))
         || told.contains(new Placement(placement.instance(), 0, "", false))

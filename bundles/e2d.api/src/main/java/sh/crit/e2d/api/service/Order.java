@@ -2,6 +2,7 @@ package sh.crit.e2d.api.service;
 
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -55,7 +56,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       case TAKEOVER -> new Takeover(subject.equals(FORCE));
       case FOLLOW -> new Follow(named);
       case UNDELETE -> Undelete.of(subject);
-      case FORGET -> new Forget();
+      case FORGET -> new Forget(named.map(ids -> List.of(ids.split(" ", -1))).orElse(List.of()));
     };
   }
 
@@ -134,7 +135,10 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
      * with percent escapes in their values.
      */
     UNDELETE(true, false),
-    /** The silent nodes that hold up a restore are gone for good. */
+    /**
+     * Gives up the unreachable nodes and stopped machines that hold up a restore. The subject may
+     * list the IDs of machines, separated by spaces.
+     */
     FORGET(true, false);
 
     private final boolean confirmed;
@@ -259,11 +263,20 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
     }
   }
 
-  /** The intent of {@link Kind#FORGET}. */
-  public record Forget() implements Intent {
+  /** Gives up the machines with these IDs, or without IDs everything that holds up a restore. */
+  public record Forget(List<String> machines) implements Intent {
+    public Forget {
+      machines = List.copyOf(machines);
+    }
+
+    /** Gives up everything that holds up a restore. */
+    public Forget() {
+      this(List.of());
+    }
+
     @Override
     public Order order() {
-      return new Order(Kind.FORGET, "", "");
+      return new Order(Kind.FORGET, String.join(" ", machines), "");
     }
   }
 

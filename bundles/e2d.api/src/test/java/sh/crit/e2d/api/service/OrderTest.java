@@ -19,6 +19,7 @@ class OrderTest {
     assertMeans(Kind.LEAVE, "", new Order.Leave());
     assertMeans(Kind.BOOTSTRAP, "", new Order.Bootstrap());
     assertMeans(Kind.FORGET, "", new Order.Forget());
+    assertMeans(Kind.FORGET, "i-1 i-2", new Order.Forget(List.of("i-1", "i-2")));
     assertMeans(Kind.REMOVE, "all", new Order.Remove("all"));
     assertMeans(Kind.MOVE_LEADER, "", new Order.MoveLeader(Optional.empty()));
     assertMeans(Kind.MOVE_LEADER, "n2", new Order.MoveLeader(Optional.of("n2")));

@@ -246,6 +246,7 @@ final class Facts {
       case "since" -> lookingSince = before(Terms.ago(words));
       case "restored" -> standing(StoreStanding.Verdict.FREE, words.oneOf(RestoreTrace.class));
       case "store" -> standing(words.oneOf(StoreStanding.Verdict.class), RestoreTrace.NONE);
+      case "record" -> restored = known(Machines.recorded(words), Duration.ZERO);
       case "store-pending" -> restored = new Fact.Unknown<>("being read", "scenario", NOW, true);
       case "store-failed" -> restored = unknown("timeout", Duration.ZERO);
       case "nothing-at" -> Terms.addresses(words).forEach(a -> occupants.put(a, Occupant.NOTHING));

@@ -4,10 +4,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.model.Placement;
+import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 
 /** What a case says about machines. Node nK runs on machine mK, and has member #K. */
@@ -15,6 +20,8 @@ final class Machines {
   private final List<CloudMachine> listed = new ArrayList<>();
   private final List<Placement> placements = new ArrayList<>();
   private boolean answers;
+  private boolean fails;
+  private Optional<CloudMachine> own = Optional.empty();
   private MachineNotice notice = MachineNotice.NONE;
   private boolean shuttingDown;
 
@@ -24,6 +31,19 @@ final class Machines {
       shuttingDown = words.accept("now");
     } else if (words.accept("knew")) {
       placements.addAll(placements(words));
+    } else if (words.accept("fails")) {
+      fails = true;
+    } else if (words.accept("listed-self")) {
+      own =
+          Optional.of(
+              new CloudMachine("m1", Terms.gossip(1).host(), "", CloudMachine.State.RUNNING));
+    } else if (words.accept("stopped-at")) {
+      listed.add(
+          new CloudMachine(
+              "old",
+              Terms.gossip(Terms.nodes(words).get(0)).host(),
+              "",
+              CloudMachine.State.STOPPED));
     } else {
       answers = true;
       while (words.more()) {
@@ -36,6 +56,9 @@ final class Machines {
 
   static List<Placement> placements(Words words) {
     List<Integer> nodes = Terms.nodes(words);
+    if (words.accept("given-up")) {
+      return nodes.stream().map(n -> Placements.forgotten("m" + n)).toList();
+    }
     boolean forgotten = words.accept("forgotten");
     boolean gone = words.accept("gone");
     return nodes.stream()
@@ -47,16 +70,24 @@ final class Machines {
         .toList();
   }
 
+  static StoreStanding recorded(Words words) {
+    Set<String> ids = Terms.nodes(words).stream().map(n -> "m" + n).collect(Collectors.toSet());
+    return new StoreStanding(
+        StoreStanding.Verdict.FREE, "cluster c9", RestoreTrace.NONE, Set.of(), ids, true, "");
+  }
+
   List<Placement> saved() {
     return placements;
   }
 
   PlatformReport report() {
+    Fact<List<CloudMachine>> unknown =
+        fails
+            ? new Fact.Unknown<>("throttled", "scenario", Facts.before(Duration.ZERO))
+            : PlatformReport.NONE.machines();
     return new PlatformReport(
-        answers
-            ? new Fact.Known<>(listed, "scenario", Facts.before(Duration.ZERO))
-            : PlatformReport.NONE.machines(),
-        Optional.empty(),
+        answers ? new Fact.Known<>(listed, "scenario", Facts.before(Duration.ZERO)) : unknown,
+        own,
         notice,
         shuttingDown);
   }

@@ -30,6 +30,9 @@ public enum WaitingState {
       "node at %s, which discovery names but was never heard%s",
       "start e2d there, or let discovery no longer name it"),
   UNHEARD_MACHINE("machine %s to run e2d or to be terminated", "start e2d on it, or terminate it"),
+  STOPPED_MACHINE(
+      "machine %s, which is %s and may hold the cluster's data",
+      "let it start, or give up its data with e2d forget %s"),
   OVERDUE(
       "the operator: bootstrapTimeout has passed without a cluster",
       "the node keeps trying, and e2d doctor checks its network and its store"),

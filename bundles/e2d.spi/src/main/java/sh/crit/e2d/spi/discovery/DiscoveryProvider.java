@@ -32,7 +32,8 @@ import sh.crit.e2d.api.service.DoctorView.Result;
  * interrupt, it sets the flag again and throws CANCELLED.
  *
  * <p>The providers for clouds leave out machines that are stopped, suspended or shelved, even if
- * they hold a member's data.
+ * they hold a member's data. They report them in {@link #machines}, so that empty nodes wait for
+ * them.
  */
 @ConsumerType
 public interface DiscoveryProvider {
@@ -67,7 +68,7 @@ public interface DiscoveryProvider {
    *
    * <p>A cluster is recovered without the machines that are called gone, so only a proof counts. A
    * machine that is merely missing from a list is not gone. Never return a part of the matching
-   * machines.
+   * machines, but leave out those in a warm pool.
    *
    * @param ids of machines whose nodes are silent, from earlier answers, also on other nodes. One
    *     that does not match the query and is not proven to be gone is left out of the answer, and

@@ -41,8 +41,7 @@ record GroupPlan(
 
   static GroupPlan of(long seed) {
     SeededRandom random = new SeededRandom(seed);
-    List<GroupStory> stories = List.of(GroupStory.values());
-    GroupStory story = stories.get(Math.floorMod(seed, stories.size()));
+    GroupStory story = GroupStory.of(seed);
     int size = story.sizes().get(random.below(story.sizes().size()));
     boolean waitsItOut = story.compareTo(GroupStory.MAJORITY_KILLED) >= 0;
     return new GroupPlan(

@@ -1,8 +1,9 @@
 package sh.crit.e2d.testkit.sim;
 
+import java.util.EnumSet;
 import java.util.List;
 
-/** What happens to a group of machines. A further story would change the plan of every seed. */
+/** What happens to a group of machines. */
 enum GroupStory {
   TERMINATE_FIRST,
   LAUNCH_FIRST,
@@ -22,7 +23,17 @@ enum GroupStory {
   FRESHER_BACKUP,
   VOLUMES_RETURN,
   LEFT_BEHIND,
-  UNTAGGED;
+  UNTAGGED,
+  ALL_STOPPED;
+
+  /**
+   * ALL_STOPPED takes every second seed of ALL_KILLED, so that the other seeds keep their plans.
+   */
+  static GroupStory of(long seed) {
+    List<GroupStory> slots = List.copyOf(EnumSet.range(TERMINATE_FIRST, UNTAGGED));
+    GroupStory story = slots.get(Math.floorMod(seed, slots.size()));
+    return story == ALL_KILLED && seed / slots.size() % 2 == 1 ? ALL_STOPPED : story;
+  }
 
   void play(GroupSimulation run) {
     switch (this) {
@@ -45,6 +56,7 @@ enum GroupStory {
       case VOLUMES_RETURN -> new MisleadingStories(run).returnVolumes();
       case LEFT_BEHIND -> new MisleadingStories(run).leaveBehind();
       case UNTAGGED -> new MisleadingStories(run).untag();
+      case ALL_STOPPED -> new MisleadingStories(run).stopAll();
     }
   }
 
@@ -62,7 +74,7 @@ enum GroupStory {
   /** Whether it can only end well if the platform tells about machines and their future. */
   boolean needsNotices(int size) {
     return switch (this) {
-      case SCALE_IN, SCALE_TO_ZERO, SPOT, WARM_POOL -> true;
+      case SCALE_IN, SCALE_TO_ZERO, SPOT, WARM_POOL, ALL_STOPPED -> true;
       case TERMINATE_FIRST, LAUNCH_FIRST, EARLIER_RELEASE, UNTAGGED -> size == 1;
       default -> false;
     };

@@ -148,6 +148,7 @@ final class MachineGroup {
           .filter(m -> known && ids.contains(m.id()));
     }
     return answers == Answers.WITH_NOBODY
+            || (stopped && sim.variant().has(Variant.Flaw.HIDES_STOPPED))
         ? Optional.empty()
         : Optional.of(
             new CloudMachine(

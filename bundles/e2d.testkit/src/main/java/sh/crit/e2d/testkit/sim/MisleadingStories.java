@@ -2,6 +2,8 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.service.Order;
 
 /** A cluster looks lost to some nodes, and is not. */
 record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
@@ -89,5 +91,35 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
     run.sim().network().heal();
     group.answer(MachineGroup.Answers.WELL);
     run.awaitWhole(120);
+  }
+
+  /** All machines are stopped, and empty ones come. The old ones then start, or are given up. */
+  void stopAll() {
+    List<GroupMachine> stopped = group.staying();
+    stopped.forEach(GroupMachine::stop);
+    run.pass(run.between(0, 30));
+    run.fillTo(plan.size());
+    List<GroupMachine> empty = group.staying();
+    boolean restored =
+        run.within(
+            plan.healthSeconds() + 90,
+            () -> empty.stream().anyMatch(m -> m.machine().host().disk().data().isPresent()));
+    run.sim().invariants().require(1, !restored, "a cluster has begun beside stopped machines");
+    switch (run.between(0, 2)) {
+      case 0 -> {
+        run.expectEveryWrite();
+        stopped.forEach(GroupMachine::start);
+      }
+      case 1 -> stopped.forEach(GroupMachine::kill);
+      default -> forget(stopped, empty.get(empty.size() - 1));
+    }
+    run.awaitWhole(150);
+  }
+
+  private void forget(List<GroupMachine> stopped, GroupMachine asked) {
+    // The invariants must not count data that the operator gives up.
+    stopped.forEach(m -> m.machine().wipe(true));
+    String ids = stopped.stream().map(GroupMachine::id).collect(Collectors.joining(" "));
+    GroupOperator.order(asked.machine(), Order.Kind.FORGET, run.toss() ? ids : "");
   }
 }

@@ -48,6 +48,8 @@ public record Variant(
     CALLS_STOPPED_GONE,
     /** The platform never calls a machine gone. */
     PROVES_NOTHING,
+    /** The platform does not list stopped machines. */
+    HIDES_STOPPED,
     /** The platform ends a machine as soon as it has its notice. */
     WAITS_FOR_NOBODY,
     /** The last members claim to have stored what they have. */

@@ -89,6 +89,7 @@ class OrdersTest {
     "defrag --all,DEFRAG,all,''",
     "bootstrap --new,BOOTSTRAP,'',''",
     "forget,FORGET,'',''",
+    "forget i-1 i-2,FORGET,i-1 i-2,''",
     "forget --confirm 1,FORGET,'',1",
     "bootstrap --new --confirm null,BOOTSTRAP,'',null",
     "recover --from alpha --confirm 0x1,RECOVER,alpha,0x1",
@@ -249,7 +250,6 @@ class OrdersTest {
         "bootstrap --confirm 1",
         "recover",
         "recover --confirm 1",
-        "forget alpha",
         "recover --from"
       })
   void wrongUsageNeverReachesTheAppliance(String typed) throws IOException {

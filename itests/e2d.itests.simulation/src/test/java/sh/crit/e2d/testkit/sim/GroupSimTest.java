@@ -78,6 +78,7 @@ class GroupSimTest {
   @ParameterizedTest
   @CsvSource({
     "CALLS_STOPPED_GONE, LEFT_BEHIND, 4",
+    "HIDES_STOPPED, ALL_STOPPED, 1",
     "PROVES_NOTHING, MAJORITY_KILLED, 7",
     "WAITS_FOR_NOBODY, SCALE_IN, 20",
     "STORES_NO_REMAINS, SCALE_TO_ZERO, 20",

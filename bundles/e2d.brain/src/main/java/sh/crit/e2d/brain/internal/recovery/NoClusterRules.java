@@ -25,6 +25,7 @@ import sh.crit.e2d.brain.internal.founding.Founding;
 import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
 import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
 import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.brain.internal.founding.StoppedMachineRule;
 import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.WaitingState;
 
@@ -104,6 +105,7 @@ public final class NoClusterRules {
     }
     return Tenures.awaitListing(context)
         .or(() -> awaitFullList(context))
+        .or(() -> StoppedMachineRule.decide(context))
         .or(() -> FoundingFromBackup.awaitOwner(context))
         .orElseGet(() -> Founding.decide(context));
   }

@@ -102,8 +102,9 @@ import sh.crit.e2d.spi.command.Orders;
     ownCluster = true)
 @CommandSpec(
     name = "forget",
-    summary = "declares that the silent nodes which hold up a restore are gone for good",
+    summary = "gives up the unreachable nodes and stopped machines that hold up a restore",
     section = Section.REPAIR,
+    arguments = "[MACHINE...]",
     flags = Orders.CONFIRM,
     timeout = Wait.THREE_MINUTES,
     ownCluster = true)
@@ -123,7 +124,8 @@ public final class OrderCommand implements Command {
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
     Kind kind = Kind.valueOf(call.name().toUpperCase(Locale.ROOT).replace('-', '_'));
-    String subject = call.has("--all") ? "all" : call.flag("--from").orElse(call.argument());
+    String subject =
+        call.has("--all") ? "all" : call.flag("--from").orElse(String.join(" ", call.arguments()));
     if (kind != Kind.RESTART || subject.isEmpty()) {
       return Orders.give(appliance, kind, subject, call);
     }

@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Placement;
+import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Placements;
+import sh.crit.e2d.brain.StoppedMachines;
 import sh.crit.e2d.spi.order.PreparedOrder;
 
 /**
- * Gives up the silent nodes that hold up a restore, where no platform proves that their machines
- * are gone. The other nodes learn of it by gossip.
+ * Gives up the unreachable nodes and stopped machines that hold up a restore, where no platform
+ * proves that their machines are gone. The other nodes learn of it by gossip.
  */
 final class ForgetOrder {
   private final NodeControl control;
@@ -24,26 +27,23 @@ final class ForgetOrder {
     this.control = control;
   }
 
-  PreparedOrder prepare() throws E2dException {
+  PreparedOrder prepare(Order.Forget order) throws E2dException {
     Observation seen = control.seen();
     control.requireNoCluster(seen);
     requireNoSurvivor(seen);
     Placements placements = new Placements(control.config().spec(), seen, control.nanos());
-    List<String> present = control.present().stream().map(NodeInfo::instance).toList();
+    boolean all = order.machines().isEmpty();
+    List<String> machines = machines(order, seen);
+    List<Placement> nodes = all ? unreachableNodes(placements) : List.of();
     List<Placement> givenUp =
-        Stream.concat(placements.toTell().stream(), placements.all())
-            .filter(p -> p.machine().isEmpty() && !p.gone() && !present.contains(p.instance()))
-            .map(Placement::asGone)
-            .distinct()
-            .sorted(Comparator.comparing(Placement::instance))
-            .toList();
+        Stream.concat(nodes.stream(), machines.stream().map(Placements::forgotten)).toList();
     if (givenUp.isEmpty()) {
       throw NodeControl.refused(
           seen.etcd().data().value().filter(DataDescriptor::isIntact).isPresent()
               ? "this node has heard no voter since its start; if all are gone for good, stop it, move its member directory away, and start it again"
-              : "no node that had data has fallen silent; e2d status shows what this node waits for");
+              : "no node that had data has fallen silent, and no stopped machine holds up a restore; e2d status shows what this node waits for");
     }
-    List<String> effects = effects(placements.missed(), givenUp.size());
+    List<String> effects = effects(machines, all ? placements.missed() : List.of(), nodes.size());
     return new PreparedOrder(
         givenUp.toString(),
         effects,
@@ -54,6 +54,31 @@ final class ForgetOrder {
                       Stream.concat(state.placements().stream(), givenUp.stream()).toList()));
           return effects;
         });
+  }
+
+  private List<Placement> unreachableNodes(Placements placements) throws E2dException {
+    List<String> present = control.present().stream().map(NodeInfo::instance).toList();
+    return Stream.concat(placements.toTell().stream(), placements.all())
+        .filter(p -> p.machine().isEmpty() && !p.gone() && !present.contains(p.instance()))
+        .map(Placement::asGone)
+        .distinct()
+        .sorted(Comparator.comparing(Placement::instance))
+        .toList();
+  }
+
+  private List<String> machines(Order.Forget order, Observation seen) throws E2dException {
+    StoppedMachines stopped = new StoppedMachines(control.config().spec(), seen, control.nanos());
+    if (order.machines().isEmpty()) {
+      return stopped.awaited().stream().map(CloudMachine::id).toList();
+    }
+    for (String id : order.machines()) {
+      if (stopped.unreachable().stream().noneMatch(machine -> machine.id().equals(id))) {
+        throw NodeControl.refused(
+            "the platform lists no stopped or unreachable machine with the ID '%s'; e2d status shows what this node waits for"
+                .formatted(id));
+      }
+    }
+    return order.machines().stream().distinct().sorted().toList();
   }
 
   private void requireNoSurvivor(Observation seen) throws E2dException {
@@ -78,8 +103,10 @@ final class ForgetOrder {
     return data.members().stream().anyMatch(m -> m.id() == data.memberId() && !m.learner());
   }
 
-  private static List<String> effects(List<NodeInfo> missed, int all) {
+  private static List<String> effects(List<String> machines, List<NodeInfo> missed, int all) {
     List<String> effects = new ArrayList<>();
+    machines.forEach(
+        id -> effects.add("machine " + id + " is given up with its data; do not start it again"));
     missed.forEach(
         p -> effects.add("node " + p.name() + " at " + p.gossip() + " is given up with its data"));
     if (all > missed.size()) {

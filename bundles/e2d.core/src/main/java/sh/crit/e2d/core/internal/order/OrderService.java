@@ -205,7 +205,7 @@ public final class OrderService {
       case LEAVE -> node.leave();
       case BOOTSTRAP -> node.bootstrap();
       case RECOVER -> etcd.ifStartable(recovery.prepare((Order.Recover) intent));
-      case FORGET -> forget.prepare();
+      case FORGET -> forget.prepare((Order.Forget) intent);
       case REMOVE -> members.remove((Order.Remove) intent);
       case MOVE_LEADER -> members.moveLeader((Order.MoveLeader) intent);
       case RESTORE -> restore((Order.Restore) intent);

@@ -45,6 +45,14 @@ class PlacementsTest {
   }
 
   @Test
+  void anUnknownMachineIdGivesUpNothing() {
+    bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
+    String refusal =
+        assertThrows(E2dException.class, () -> bench.order(Order.Kind.FORGET, "i-9")).getMessage();
+    assertTrue(refusal.contains("with the ID 'i-9'"), refusal);
+  }
+
+  @Test
   void nobodyIsForgottenBesideASurvivor() {
     bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
     bench.heard("n3", 3, Duration.ZERO, false, Observations.intact(false));

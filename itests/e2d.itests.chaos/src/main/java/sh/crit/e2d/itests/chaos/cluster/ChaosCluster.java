@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -137,11 +138,17 @@ public final class ChaosCluster implements AutoCloseable {
    * @param changes how its configuration differs from that of the others
    */
   public ChaosNode outsider(Duty duty, Map<String, String> changes) {
+    return outsider(
+        duty, changes, node -> "discovery.initialPeers: [\"" + node.host().inUrl() + ":7980\"]\n");
+  }
+
+  ChaosNode outsider(
+      Duty duty, Map<String, String> changes, Function<ChaosNode, String> discovery) {
     ChaosNode node = machines.get();
     node.assign(duty);
     Map<String, String> keys = new TreeMap<>(settings);
     keys.putAll(changes);
-    configure(node, keys, "discovery.initialPeers: [\"" + node.host().inUrl() + ":7980\"]\n");
+    configure(node, keys, discovery.apply(node));
     return node;
   }
 

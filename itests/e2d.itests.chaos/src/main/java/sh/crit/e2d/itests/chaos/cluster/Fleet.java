@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
 
@@ -14,7 +15,7 @@ public final class Fleet {
   private static final List<String> ZONES = List.of("a", "a", "b", "c", "b", "c");
 
   private final ChaosCluster cluster;
-  private final Map<String, State> ending = new HashMap<>();
+  private final Map<String, State> states = new HashMap<>();
   private Optional<PlayedPlatform> platform = Optional.empty();
   private boolean zoned;
 
@@ -41,7 +42,7 @@ public final class Fleet {
 
   /** Lets the platform announce that it will terminate a machine. */
   public void announceEnd(ChaosNode node) {
-    ending.put(node.machineId(), State.TERMINATING);
+    states.put(node.machineId(), State.TERMINATING);
     cluster.publish();
   }
 
@@ -55,7 +56,7 @@ public final class Fleet {
     Map<ChaosNode, String> addresses = new HashMap<>();
     for (ChaosNode node : nodes) {
       node.powerOff();
-      ending.put(node.machineId(), State.GONE);
+      states.put(node.machineId(), State.GONE);
       addresses.put(node, cluster.network().unused());
     }
     cluster.readdress(addresses);
@@ -68,6 +69,34 @@ public final class Fleet {
     nodes.forEach(ChaosNode::run);
   }
 
+  /** Powers machines off. The platform lists them as stopped, and discovery drops them. */
+  public void stop(List<ChaosNode> nodes) {
+    nodes.forEach(ChaosNode::powerOff);
+    nodes.forEach(node -> states.put(node.machineId(), State.STOPPED));
+    publish();
+  }
+
+  /** Starts stopped machines again. */
+  public void start(List<ChaosNode> nodes) {
+    nodes.forEach(node -> states.remove(node.machineId()));
+    publish();
+    nodes.forEach(ChaosNode::run);
+  }
+
+  /** Lists a further, empty machine during an action. Its node would form a cluster of one. */
+  public void withEmptyMachine(Consumer<ChaosNode> action) {
+    PlayedPlatform cloud = platform.orElseThrow();
+    String id = "empty";
+    try (ChaosNode node =
+        cluster.outsider(Duty.NODE, Map.of("cluster.size", "1"), any -> cloud.settings(id))) {
+      cloud.describe(List.of(new CloudMachine(id, node.host().address(), "", State.RUNNING)));
+      node.run();
+      action.accept(node);
+    } finally {
+      cloud.describe(List.of(CloudMachine.gone(id)));
+    }
+  }
+
   /** Brings the platform up to date, if there is one. */
   void publish() {
     platform.ifPresent(
@@ -75,7 +104,7 @@ public final class Fleet {
   }
 
   private CloudMachine machine(ChaosNode node) {
-    State state = ending.getOrDefault(node.machineId(), State.RUNNING);
+    State state = states.getOrDefault(node.machineId(), State.RUNNING);
     return state == State.GONE
         ? CloudMachine.gone(node.machineId())
         : new CloudMachine(node.machineId(), node.host().address(), zone(node), state);

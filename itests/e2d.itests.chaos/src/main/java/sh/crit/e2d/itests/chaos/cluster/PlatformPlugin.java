@@ -26,6 +26,7 @@ public final class PlatformPlugin implements DiscoveryProvider {
   public Answer discover(Query query) throws E2dException {
     return Answer.of(
         listed(query, Set.of()).stream()
+            .filter(each -> each.state() != State.STOPPED)
             .map(each -> new HostPort(each.host(), query.defaultPort()))
             .toList());
   }

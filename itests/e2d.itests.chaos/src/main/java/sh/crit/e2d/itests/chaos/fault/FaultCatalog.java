@@ -67,6 +67,7 @@ public final class FaultCatalog {
           fault("replace-announced", ALONE, ReplacedMachines::announced),
           fault("replace-majority", ALONE, ReplacedMachines::majority),
           fault("replace-all", ALONE, ReplacedMachines::all),
+          fault("all-stopped", ALONE, ReplacedMachines::stopped),
           fault("sole-voter-leaves", ALONE, ReplacedMachines::soleVoterLeaves),
           fault("slow-disk", FIRST, SickDisks::slowLeader, ROOT),
           fault("all-slow", ALONE, SickDisks::allSlow, ROOT),

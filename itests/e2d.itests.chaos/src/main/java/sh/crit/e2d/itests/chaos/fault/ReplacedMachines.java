@@ -14,6 +14,7 @@ final class ReplacedMachines {
   private static final String TIMEOUT = "cluster.healthCheckTimeout";
   private static final Duration UNTIL_IN_FORCE = Duration.ofSeconds(4);
   private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(2);
+  private static final Duration LONG_ENOUGH_TO_RESTORE = Duration.ofSeconds(45);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private ReplacedMachines() {}
@@ -115,6 +116,28 @@ final class ReplacedMachines {
           launch(scene, dead);
           followAdvice(scene, scene.cluster().known());
         });
+  }
+
+  /** All machines are only stopped, so an empty one must wait for them. Nothing may be lost. */
+  static void stopped(Scene scene) {
+    Fleet fleet = scene.cluster().fleet();
+    List<ChaosNode> all = scene.cluster().known();
+    scene.excuses().explainOutage();
+    fleet.stop(all);
+    fleet.withEmptyMachine(
+        node -> {
+          Waits.until(
+              node.name() + " to name e2d forget",
+              () -> {
+                Waits.pass(BETWEEN_QUESTIONS);
+                return node.etcd().isPresent()
+                    || node.e2d("status", "-o", "json").output().contains("e2d forget");
+              });
+          if (Waits.within(LONG_ENOUGH_TO_RESTORE, () -> node.etcd().isPresent())) {
+            scene.violate(node.name() + " has started a cluster beside stopped machines");
+          }
+        });
+    scene.step("the stopped machines run again", () -> fleet.start(all));
   }
 
   /** Nothing may be lost, although the platform says that the machines are gone. */

@@ -54,6 +54,7 @@ public final class Senseless {
           new Rule("size=5", "there are other voters", "sole-voter-leaves"),
           new Rule("spares=0", "nobody could take over", "sole-voter-leaves"),
           new Rule("platform=off", "only a platform gives notice", "replace-announced"),
+          new Rule("platform=off", "only a platform lists stopped machines", "all-stopped"),
           new Rule(
               "backups=off",
               "there is nothing to restore",

@@ -1,0 +1,88 @@
+package sh.crit.e2d.brain;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.StoreStanding;
+
+/**
+ * Finds the machines that may come back with the cluster's data. Discovery leaves out stopped
+ * machines, so empty nodes would otherwise take their cluster for lost.
+ *
+ * <p>If the record in this node's own store names machines, only those count. Otherwise every
+ * machine that the platform lists counts.
+ */
+public final class StoppedMachines {
+  private final Observation seen;
+  private final Placements placements;
+  private final PlatformReport platform;
+  private final Set<String> recorded;
+
+  public StoppedMachines(ClusterSpec spec, Observation seen, long nowNanos) {
+    this.seen = seen;
+    this.placements = new Placements(spec, seen, nowNanos);
+    this.platform = seen.peers().platform();
+    this.recorded =
+        seen.peers().signs().store().value().map(StoreStanding::machines).orElse(Set.of());
+  }
+
+  /** The machines that this node waits for. */
+  public List<CloudMachine> awaited() {
+    return unreachable().stream()
+        .filter(machine -> recorded.isEmpty() || recorded.contains(machine.id()))
+        .filter(machine -> !placements.isForgotten(machine.id()))
+        .toList();
+  }
+
+  /** The listed machines that may come back, and on which no node is reachable. */
+  public List<CloudMachine> unreachable() {
+    return platform.existing().stream()
+        .filter(machine -> mayComeBack(machine) && !hasNode(machine))
+        .sorted(Comparator.comparing(CloudMachine::id))
+        .toList();
+  }
+
+  /**
+   * Whether the platform's list is missing or incomplete, and so may hide a machine that counts.
+   */
+  public boolean areUnknown() {
+    if (platform.equals(PlatformReport.NONE) || platform.lists(seen.self().gossip())) {
+      return false;
+    }
+    return recorded.isEmpty()
+        || !recorded.stream().allMatch(id -> isAnnounced(id) || placements.isForgotten(id));
+  }
+
+  private static boolean mayComeBack(CloudMachine machine) {
+    return switch (machine.state()) {
+      case STOPPED, STARTING -> true;
+      // Discovery is polled separately, and disagrees with the list just after a start or a stop.
+      case RUNNING -> !machine.host().isEmpty();
+      case TERMINATING, GONE -> false;
+    };
+  }
+
+  private boolean hasNode(CloudMachine machine) {
+    return isAnnounced(machine.id())
+        || Stream.concat(
+                Stream.of(seen.self().gossip()), placements.present().map(NodeInfo::gossip))
+            .anyMatch(address -> isAt(machine, address));
+  }
+
+  /** A running machine may have taken over the address of a stopped one. */
+  private boolean isAt(CloudMachine machine, HostPort address) {
+    return platform.at(address).map(machine::equals).orElse(machine.host().equals(address.host()));
+  }
+
+  private boolean isAnnounced(String id) {
+    return platform.own().filter(own -> own.id().equals(id)).isPresent()
+        || placements
+            .present()
+            .flatMap(node -> node.machine().stream())
+            .anyMatch(machine -> machine.id().equals(id));
+  }
+}

@@ -1,0 +1,58 @@
+package sh.crit.e2d.brain.internal.founding;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.StoppedMachines;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.text.Awaited;
+import sh.crit.e2d.common.text.WaitingState;
+
+/** Keeps empty nodes from restoring or bootstrapping a cluster beside {@link StoppedMachines}. */
+public final class StoppedMachineRule {
+  private static final String REASON = "a stopped machine may hold the cluster's data";
+
+  /** A platform that has never listed this machine may lack a permission, and never will. */
+  private static final Duration FIRST_LIST = Duration.ofSeconds(30);
+
+  private StoppedMachineRule() {}
+
+  public static Optional<Decision> decide(RuleContext context) {
+    if (BackupChoice.instead(context) != 0) {
+      // The running cluster has agreed to replace its data with this backup.
+      return Optional.empty();
+    }
+    return Optional.of(awaited(context))
+        .filter(waits -> !waits.isEmpty())
+        .map(
+            waits ->
+                new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+                    .wait(NodeStatus.WAITING, REASON, waits));
+  }
+
+  private static List<Awaited> awaited(RuleContext context) {
+    StoppedMachines machines =
+        new StoppedMachines(context.spec(), context.seen(), context.nowNanos());
+    boolean listExpected =
+        context.platform().own().isPresent()
+            || context.withoutQuorumNanos() <= FIRST_LIST.toNanos();
+    if (listExpected && machines.areUnknown()) {
+      String problem =
+          context.platform().machines().value().isPresent()
+              ? "it lacks this machine"
+              : context.platform().machines().problem();
+      return List.of(WaitingState.DISCOVERY.of("the platform's list of machines: " + problem));
+    }
+    return machines.awaited().stream()
+        .map(
+            m ->
+                WaitingState.STOPPED_MACHINE.of(
+                    m.id(), m.state().name().toLowerCase(Locale.ROOT), m.id()))
+        .toList();
+  }
+}
