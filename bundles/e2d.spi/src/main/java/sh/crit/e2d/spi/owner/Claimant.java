@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.owner;
 
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,7 +30,28 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     /** It also takes the store if that is free. */
     CLAIM,
     /** It takes the store, because an operator says so. */
-    ORDER
+    ORDER,
+    /**
+     * It only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after an
+     * answer, FREE after silence or proof, ASKING until then, and VACANT if nobody can be asked.
+     */
+    PROBE
+  }
+
+  /** What a node has saved, or has heard from the other members. */
+  public enum Mark {
+    /**
+     * Its data directory was last used with this store at another address or on another machine.
+     */
+    MOVED,
+    /** Another member knows that the cluster is a copy. */
+    COPY,
+    /** Another member runs e2d 1.0.0 or earlier, which does not tell copies apart. */
+    OLD_MEMBER,
+    /** It started etcd on the owner's record alone, before the backups were listed. */
+    UNLISTED,
+    /** It has saved that its cluster was replaced. */
+    REPLACED
   }
 
   /**
@@ -40,15 +62,37 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * @param present the clusters whose data the present nodes have, by address; empty for no data
    * @param gone the IDs of machines that never return
    * @param patience for how long an owner that has answered must be silent before it is restored
+   * @param boot identifies the running kernel; may be empty
+   * @param members the fingerprints of its cluster's members by address, including its own; an
+   *     empty text where the fingerprint is not known
    */
   public record Place(
       String address,
       String fingerprint,
       Map<String, String> present,
       Set<String> gone,
-      Duration patience) {
-    /** For a node that knows no machines. */
+      Duration patience,
+      String boot,
+      Map<String, String> members) {
+    /** For a node that knows no machines, such as a companion. */
     public static final Place UNKNOWN = new Place("", "", Map.of(), Set.of(), Duration.ZERO);
+
+    /** For a node that knows neither its kernel nor other members. */
+    public Place(
+        String address,
+        String fingerprint,
+        Map<String, String> present,
+        Set<String> gone,
+        Duration patience) {
+      this(
+          address,
+          fingerprint,
+          present,
+          gone,
+          patience,
+          "",
+          address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
+    }
   }
 
   /**
@@ -57,15 +101,38 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    * @param restored whether it was restored, and has stored no backup here since
    * @param fromHere whether that was from the history of this store
    * @param instead the cluster that it has replaced by an order; or empty
-   * @param servedMillis until when it has served without being the undisputed owner; 0 if it was
-   *     that owner when it last served
+   * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
+   *     mean nothing, because the clocks of two sites cannot be compared
    * @param startedMillis when it started without an answer of the store, if it has not owned that
    *     since; or 0
    */
   public record Past(
-      boolean restored, boolean fromHere, String instead, long servedMillis, long startedMillis) {
+      boolean restored,
+      boolean fromHere,
+      String instead,
+      long servedMillis,
+      long startedMillis,
+      Set<Mark> marks) {
     /** For a cluster that has nothing to tell. */
     public static final Past NONE = new Past(false, false, "", 0, 0);
+
+    /** A past without marks. */
+    public Past(
+        boolean restored, boolean fromHere, String instead, long servedMillis, long startedMillis) {
+      this(restored, fromHere, instead, servedMillis, startedMillis, Set.of());
+    }
+
+    /** The same with other facts about a restore. */
+    public Past withRestore(boolean restored, boolean fromHere, String instead) {
+      return new Past(restored, fromHere, instead, servedMillis, startedMillis, marks);
+    }
+
+    /** The same with one more mark. */
+    public Past with(Mark mark) {
+      Set<Mark> all = EnumSet.of(mark);
+      all.addAll(marks);
+      return new Past(restored, fromHere, instead, servedMillis, startedMillis, Set.copyOf(all));
+    }
   }
 
   /** The same with another intent. */
@@ -76,5 +143,34 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
   /** The same with another past. */
   public Claimant with(Past other) {
     return new Claimant(party, role, intent, place, other);
+  }
+
+  /** The same for another cluster. */
+  public Claimant with(Party other) {
+    return new Claimant(other, role, intent, place, past);
+  }
+
+  /** The same with another role. */
+  public Claimant with(Role other) {
+    return new Claimant(party, other, intent, place, past);
+  }
+
+  boolean has(Mark mark) {
+    return past.marks().contains(mark);
+  }
+
+  /** A companion knows no machines, so only its etcd's ID and history identify it. */
+  boolean knowsMachines() {
+    return !place.address().isEmpty();
+  }
+
+  /** Whether this node has saved that its cluster is a copy. */
+  boolean isKnownCopy() {
+    return knowsMachines() && party.leftTimeline() != 0;
+  }
+
+  /** The cluster as the record names it once it owns the store, when it is no longer a copy. */
+  Party asOwner() {
+    return isKnownCopy() ? party.leaving(0) : party;
   }
 }

@@ -16,6 +16,7 @@ final class OwnerInquiry {
   private Optional<StoreQuestion> open = Optional.empty();
   private long number;
   private long readNanos;
+  private long skewMillis;
   private OptionalLong heardNanos = OptionalLong.empty();
 
   /** Notes a question that is in the store now. */
@@ -34,10 +35,25 @@ final class OwnerInquiry {
     open = Optional.empty();
   }
 
+  /** Whether this reading has the answer to the open question. */
+  boolean isAnsweredIn(OwnerRecord.Exchange exchange) {
+    return open.isPresent() && exchange.answered() >= number;
+  }
+
+  /** Compares the clocks. The time for which an answer lay unread only adds to the result. */
+  void compareClocks(OwnerRecord.Exchange answer, long nowMillis) {
+    skewMillis = answer.answeredMillis() == 0 ? 0 : nowMillis - answer.answeredMillis();
+  }
+
+  /** How far this node's clock is ahead of the owner's, at most; 0 if that is not known. */
+  long skewMillis() {
+    return skewMillis;
+  }
+
   /** Takes a reading of the store. */
   Answer read(OwnerRecord.Exchange exchange, Claimant me, long begunNanos, long nowNanos) {
     boolean empty = me.role() == Claimant.Role.EMPTY;
-    if (open.isPresent() && exchange.answered() >= number) {
+    if (isAnsweredIn(exchange)) {
       heardNanos = OptionalLong.of(nowNanos);
       restart();
     }

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.StoreStanding.Finding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.spi.owner.Claimant.Intent;
 import sh.crit.e2d.spi.owner.Claimant.Role;
@@ -38,6 +39,7 @@ public final class OwnerProtocol {
 
   private final LongSupplier nanos;
   private final LongSupplier millis;
+  private final QuorumProbe probe = new QuorumProbe();
   private OwnerInquiry inquiry = new OwnerInquiry();
   private List<Object> subject = List.of();
 
@@ -79,6 +81,7 @@ public final class OwnerProtocol {
         return attempt(ledger, me);
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
+          probe.restart();
           // A store that fails now and then must not keep a cluster with its data down for ever.
           if (me.role() != Role.DOWN) {
             inquiry.restart();
@@ -87,6 +90,35 @@ public final class OwnerProtocol {
         }
       }
     }
+  }
+
+  /**
+   * Answers for the owner without waiting for the listing of backups. It claims nothing.
+   *
+   * @return empty unless the record is readable and names this node's cluster
+   */
+  public Optional<StoreStanding> answer(Ledger ledger, Claimant me) throws E2dException {
+    Optional<OwnerRecord> own =
+        ledger
+            .read()
+            .filter(any -> me.intent() != Intent.PROBE && me.intent() != Intent.ORDER)
+            .filter(r -> !r.owner().cluster().isEmpty() && new OwnerRule(r, me).isOwner());
+    if (own.isEmpty()) {
+      return Optional.empty();
+    }
+    OwnerRecord next = answered(own.get(), me);
+    try {
+      if (!next.equals(own.get())) {
+        writeIfAllowed(ledger, next);
+      }
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      // The other writer may have claimed the store.
+      return Optional.empty();
+    }
+    return Optional.of(standing(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
   }
 
   private StoreStanding attempt(Ledger ledger, Claimant me) throws E2dException {
@@ -99,38 +131,73 @@ public final class OwnerProtocol {
     }
     History history = found.get();
     OwnerRecord record = OwnerRecord.inForce(stored, history);
-    OwnerRule.Answer answer = inquiryInto(record, me).read(record.exchange(), me, begun, ended);
-    OwnerRule.Ruling ruling = OwnerRule.decide(record, history, me, answer);
-    if (ruling.verdict() == Verdict.OWNER) {
-      OwnerRecord next = renewed(record, history, me);
-      if (!stored.equals(Optional.of(next))) {
-        writeIfAllowed(ledger, next);
+    OwnerRule rule = new OwnerRule(record, me);
+    if (me.intent() == Intent.PROBE) {
+      return StoreStanding.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
+    }
+    OwnerRule.Answer answer = listen(rule, begun, ended);
+    OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry.skewMillis());
+    Optional<OwnerRecord> owned = owned(rule, ruling, history);
+    if (owned.isPresent()) {
+      if (!stored.equals(owned)) {
+        writeIfAllowed(ledger, owned.get());
       }
       askedAs = Optional.empty();
-      return standing(Verdict.OWNER, next, history, me);
+      return standing(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
     }
-    if (ruling.claim().isPresent()
-        && (me.intent() == Intent.CLAIM || me.intent() == Intent.ORDER)) {
-      OwnerRecord next =
-          record.claimedBy(me, ruling.claim().get(), millis.getAsLong(), history.timeline());
-      writeIfAllowed(ledger, next);
-      return standing(Verdict.OWNER, next, history, me);
+    if (rule.answersForOwner() && record.exchange().isOpen()) {
+      writeIfAllowed(ledger, record.with(record.exchange().withAnswer("", millis.getAsLong())));
+    } else if (asks(me, ruling.verdict()) && inquiry.isDue(exchange(rule), ended)) {
+      askIfAllowed(ledger, rule);
     }
-    if (asks(me, ruling.verdict()) && inquiry.isDue(record.exchange(), ended)) {
-      askIfAllowed(ledger, record, me);
+    RestoreTrace trace =
+        ruling.verdict() == Verdict.APART ? RestoreTrace.NONE : trace(rule, history);
+    return standing(ruling.verdict(), record, trace).with(ruling.finding());
+  }
+
+  /** Returns the next record if this node's cluster keeps or takes the store. */
+  private Optional<OwnerRecord> owned(OwnerRule rule, OwnerRule.Ruling ruling, History history) {
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
+    if (ruling.verdict() == Verdict.OWNER) {
+      boolean moved = !rule.isOwner();
+      return Optional.of(
+          renewed(moved ? record.withMachines(Map.of(), Map.of()) : record, history, me));
     }
-    return standing(ruling.verdict(), record, history, me);
+    return ruling
+        .claim()
+        .filter(any -> me.intent() == Intent.CLAIM || me.intent() == Intent.ORDER)
+        .map(why -> record.claimedBy(me, why, millis.getAsLong(), history.timeline()));
+  }
+
+  private static Exchange exchange(OwnerRule rule) {
+    return rule.asksQuorum() ? rule.record().quorum() : rule.record().exchange();
+  }
+
+  private OwnerRule.Answer listen(OwnerRule rule, long begunNanos, long endedNanos) {
+    Exchange exchange = exchange(rule);
+    if (inquiryInto(rule).isAnsweredIn(exchange)) {
+      inquiry.compareClocks(exchange, millis.getAsLong());
+      if (rule.machines().mayBeOwnAnswer(exchange)) {
+        inquiry.restart();
+      }
+    }
+    return inquiry.read(exchange, rule.me(), begunNanos, endedNanos);
   }
 
   /** What another owner has said does not count, nor what was heard before etcd went down. */
-  private OwnerInquiry inquiryInto(OwnerRecord record, Claimant me) {
+  private OwnerInquiry inquiryInto(OwnerRule rule) {
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
     List<Object> now =
         List.of(
             record.owner().cluster(),
             record.millis(),
             me.party().cluster(),
             me.role(),
-            me.past().restored());
+            me.past().restored(),
+            rule.asksQuorum(),
+            rule.hasOwnersData() && rule.isOwner());
     if (!now.equals(subject)) {
       subject = now;
       inquiry = new OwnerInquiry();
@@ -148,27 +215,29 @@ public final class OwnerProtocol {
   }
 
   /** A cluster that has read of its successor waits for an order if it cannot ask. */
-  private void askIfAllowed(Ledger ledger, OwnerRecord record, Claimant me) throws E2dException {
+  private void askIfAllowed(Ledger ledger, OwnerRule rule) throws E2dException {
     try {
-      ask(ledger, record, me);
+      ask(ledger, rule);
     } catch (E2dException e) {
-      if (e.code() != ErrorCode.STORAGE_UNUSABLE || me.role() == Role.EMPTY) {
+      if (e.code() != ErrorCode.STORAGE_UNUSABLE || rule.me().role() == Role.EMPTY) {
         throw e;
       }
     }
   }
 
-  private void ask(Ledger ledger, OwnerRecord record, Claimant me) throws E2dException {
-    Exchange before = record.exchange();
-    boolean unnamed = me.role() == Role.SERVING && !me.party().isAmong(before.rivals());
-    long number = before.isOpen() ? before.asked() : before.answered() + 1;
-    if (!before.isOpen() || unnamed) {
-      ledger.write(
-          record.with(
-              new Exchange(
-                  number, before.answered(), unnamed ? List.of(me.party()) : before.rivals())));
+  private void ask(Ledger ledger, OwnerRule rule) throws E2dException {
+    Claimant me = rule.me();
+    Exchange next = exchange(rule).withQuestion();
+    if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
+      // A rival's machines restore nothing, and this cluster may still turn out to be the owner.
+      boolean undecided =
+          !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
+      next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
     }
-    inquiry.asked(number, nanos.getAsLong());
+    if (!next.equals(exchange(rule))) {
+      ledger.write(rule.asksQuorum() ? rule.record().withQuorum(next) : rule.record().with(next));
+    }
+    inquiry.asked(next.asked(), nanos.getAsLong());
     askedAs = Optional.of(me.party()).filter(any -> me.role() == Role.SERVING);
   }
 
@@ -183,14 +252,25 @@ public final class OwnerProtocol {
     boolean alone =
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
             || askedAs.filter(former -> former.isAmong(before.rivals())).isPresent();
-    Party owner = me.role() == Role.SERVING ? updated(record.owner(), me.party()) : record.owner();
-    OwnerRecord next = record.with(owner, Math.max(record.timeline(), history.timeline()));
-    return (me.role() == Role.SERVING ? next.servedAt(me.place()) : next)
-        .with(
-            new Exchange(
-                before.asked(),
-                before.asked(),
-                alone || owner.isAmong(before.rivals()) ? List.of() : before.rivals()));
+    Party owner =
+        me.role() == Role.SERVING ? updated(record.owner(), me.asOwner()) : record.owner();
+    OwnerRecord next =
+        record
+            .with(owner, Math.max(record.timeline(), history.timeline()))
+            .with(alone ? before.withRivals(List.of()) : before);
+    return answered(me.role() == Role.SERVING ? next.servedAt(me.place()) : next, me);
+  }
+
+  private OwnerRecord answered(OwnerRecord record, Claimant me) {
+    String address = me.place().address();
+    long now = millis.getAsLong();
+    Exchange exchange = record.exchange().withAnswer(address, now);
+    OwnerRecord next =
+        record.with(
+            record.owner().isAmong(exchange.rivals()) ? exchange.withRivals(List.of()) : exchange);
+    return me.role() == Role.SERVING
+        ? next.withQuorum(record.quorum().withAnswer(address, now))
+        : next;
   }
 
   /**
@@ -222,15 +302,18 @@ public final class OwnerProtocol {
   }
 
   /** A founder without data knows its cluster only by the machines in the claim. */
-  private static RestoreTrace trace(OwnerRecord record, History history, Claimant me) {
+  private static RestoreTrace trace(OwnerRule rule, History history) {
+    if (rule.machines().areGone()) {
+      return RestoreTrace.NONE;
+    }
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
     boolean claimReplaced =
-        me.role() == Role.EMPTY
-            && record.replaced().stream().anyMatch(former -> OwnerRule.isOnMachineOf(former, me));
+        me.role() == Role.EMPTY && record.replaced().stream().anyMatch(rule::isOnMachineOf);
     return claimReplaced ? RestoreTrace.BEGUN : record.trace(me.party(), history);
   }
 
-  private StoreStanding standing(
-      Verdict verdict, OwnerRecord record, History history, Claimant me) {
+  private StoreStanding standing(Verdict verdict, OwnerRecord record, RestoreTrace trace) {
     List<Party> rivals =
         switch (verdict) {
           case OWNER, TAKEN -> record.exchange().rivals();
@@ -240,9 +323,7 @@ public final class OwnerProtocol {
     return new StoreStanding(
         verdict,
         record.owner().describe(),
-        verdict == Verdict.APART || OwnerRule.isGone(record, me.place())
-            ? RestoreTrace.NONE
-            : trace(record, history, me),
+        trace,
         record.replaced().stream()
             .map(Party::cluster)
             .filter(id -> !id.isEmpty())

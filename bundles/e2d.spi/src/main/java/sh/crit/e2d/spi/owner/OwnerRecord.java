@@ -16,8 +16,13 @@ import sh.crit.e2d.api.model.RestoreTrace;
  * @param fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest one in the store when the owner last wrote the record
- * @param replaced former owners, which ask before they start again; the latest first
+ * @param replaced former owners, which do not simply start again; the latest first
  * @param mayReturn those of them that have the store back if they serve and the owner is silent
+ * @param exchange the questions that every node with the owner's data answers
+ * @param boots the kernels on which the owner has last served, by address. 1.0.0 drops them, and
+ *     empty nodes then ask
+ * @param quorum the questions that only nodes with a quorum answer. 1.0.0 drops them, and they are
+ *     then asked again
  */
 public record OwnerRecord(
     Party owner,
@@ -27,7 +32,9 @@ public record OwnerRecord(
     long timeline,
     List<Party> replaced,
     List<Party> mayReturn,
-    Exchange exchange) {
+    Exchange exchange,
+    Map<String, String> boots,
+    Exchange quorum) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -50,12 +57,36 @@ public record OwnerRecord(
    * @param asked the number of the last question
    * @param answered the number of the last one that the owner has read
    * @param rivals the cluster that has last asked while it served, if any
+   * @param answeredBy the address of the node that has answered; empty if it is not known
+   * @param answeredMillis the clock of that node at its answer; 0 if it is not known
    */
-  public record Exchange(long asked, long answered, List<Party> rivals) {
+  public record Exchange(
+      long asked, long answered, List<Party> rivals, String answeredBy, long answeredMillis) {
     static final Exchange NONE = new Exchange(0, 0, List.of());
 
     public Exchange {
       rivals = List.copyOf(rivals);
+      answeredBy = answeredBy == null ? "" : answeredBy;
+    }
+
+    /** An exchange that does not say who has answered. */
+    public Exchange(long asked, long answered, List<Party> rivals) {
+      this(asked, answered, rivals, "", 0);
+    }
+
+    /** Nodes that ask at the same time share one question. */
+    Exchange withQuestion() {
+      return isOpen()
+          ? this
+          : new Exchange(answered + 1, answered, rivals, answeredBy, answeredMillis);
+    }
+
+    Exchange withAnswer(String address, long now) {
+      return isOpen() ? new Exchange(asked, asked, rivals, address, now) : this;
+    }
+
+    Exchange withRivals(List<Party> others) {
+      return new Exchange(asked, answered, others, answeredBy, answeredMillis);
     }
 
     boolean isOpen() {
@@ -78,6 +109,31 @@ public record OwnerRecord(
     fingerprints = fingerprints == null ? Map.of() : Map.copyOf(fingerprints);
     replaced = List.copyOf(replaced);
     mayReturn = List.copyOf(mayReturn);
+    boots = boots == null ? Map.of() : Map.copyOf(boots);
+    quorum = quorum == null ? Exchange.NONE : quorum;
+  }
+
+  /** A record with only the fields that 1.0.0 knows. */
+  public OwnerRecord(
+      Party owner,
+      Map<String, String> fingerprints,
+      Reason reason,
+      long millis,
+      long timeline,
+      List<Party> replaced,
+      List<Party> mayReturn,
+      Exchange exchange) {
+    this(
+        owner,
+        fingerprints,
+        reason,
+        millis,
+        timeline,
+        replaced,
+        mayReturn,
+        exchange,
+        Map.of(),
+        Exchange.NONE);
   }
 
   /**
@@ -111,40 +167,53 @@ public record OwnerRecord(
 
   OwnerRecord with(Exchange next) {
     return new OwnerRecord(
-        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, next);
+        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, next, boots, quorum);
+  }
+
+  OwnerRecord withQuorum(Exchange next) {
+    return new OwnerRecord(
+        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, exchange, boots, next);
   }
 
   OwnerRecord with(Party same, long highest) {
     return new OwnerRecord(
-        same, fingerprints, reason, millis, highest, replaced, mayReturn, exchange);
+        same, fingerprints, reason, millis, highest, replaced, mayReturn, exchange, boots, quorum);
   }
 
-  /** Each node adds its own fingerprint, and forgets those of former members. */
+  /** Records a node's machine, adds those of members that are missing, and drops former members. */
   OwnerRecord servedAt(Claimant.Place place) {
-    Map<String, String> known = new HashMap<>(fingerprints);
-    if (!place.fingerprint().isEmpty()) {
-      known.put(place.address(), place.fingerprint());
-    }
-    known.keySet().retainAll(owner.machines().keySet());
-    return new OwnerRecord(owner, known, reason, millis, timeline, replaced, mayReturn, exchange);
+    Map<String, String> known = new HashMap<>(place.members());
+    known.putAll(fingerprints);
+    return withMachines(
+        updated(known, place.address(), place.fingerprint()),
+        updated(boots, place.address(), place.boot()));
   }
 
-  /**
-   * Whether this may be a copy of the owner's network. One founder that knows better holds a
-   * restore up, so a node without a recorded fingerprint doubts only if enough others have none.
-   */
-  boolean mayBeCopy(Claimant.Place place) {
-    if (fingerprints.containsKey(place.address())) {
-      return !fingerprints.get(place.address()).equals(place.fingerprint());
-    }
-    long unknown =
-        place.present().keySet().stream().filter(each -> !fingerprints.containsKey(each)).count();
-    return !fingerprints.isEmpty() && unknown >= owner.machines().size();
+  private Map<String, String> updated(Map<String, String> values, String address, String own) {
+    Map<String, String> next = new HashMap<>(values);
+    next.put(address, own);
+    next.values().removeIf(String::isEmpty);
+    next.keySet().retainAll(owner.machines().keySet());
+    return next;
+  }
+
+  OwnerRecord withMachines(Map<String, String> newFingerprints, Map<String, String> newBoots) {
+    return new OwnerRecord(
+        owner,
+        newFingerprints,
+        reason,
+        millis,
+        timeline,
+        replaced,
+        mayReturn,
+        exchange,
+        newBoots,
+        quorum);
   }
 
   /** An unrelated cluster that is given the store keeps no other from starting. */
   OwnerRecord claimedBy(Claimant claimant, Reason why, long now, long highest) {
-    Party next = claimant.party();
+    Party next = claimant.asOwner();
     boolean unrelated =
         why == Reason.ORDER
             && claimant.role() == Claimant.Role.SERVING
@@ -152,14 +221,15 @@ public record OwnerRecord(
             && !next.cluster().equals(owner.cluster());
     boolean settled = why == Reason.ORDER || why == Reason.RETURN;
     return new OwnerRecord(
-        next,
-        Map.of(),
-        why,
-        now,
-        highest,
-        unrelated ? List.of() : withOwner(replaced, next),
-        settled ? List.of() : withOwner(mayReturn, next),
-        Exchange.NONE);
+            next,
+            Map.of(),
+            why,
+            now,
+            highest,
+            unrelated ? List.of() : withOwner(replaced, next),
+            settled ? List.of() : withOwner(mayReturn, next),
+            Exchange.NONE)
+        .servedAt(claimant.place());
   }
 
   /** A cluster that went down before it could tell its ID is known only by its machines. */

@@ -1,17 +1,15 @@
 package sh.crit.e2d.spi.owner;
 
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.StoreStanding.Finding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
+import sh.crit.e2d.spi.owner.Claimant.Mark;
+import sh.crit.e2d.spi.owner.Claimant.Role;
 import sh.crit.e2d.spi.owner.OwnerRecord.Reason;
 
-/**
- * Decides whose a store is. It is a pure function. A cluster that serves is never stopped, and only
- * an answer of a living owner keeps any other from starting.
- */
-final class OwnerRule {
-  private OwnerRule() {}
-
+/** Decides who owns a store, and whether a node's cluster may serve. It is a pure function. */
+record OwnerRule(OwnerRecord record, Claimant me) {
   /** What has come of asking the owner. */
   enum Answer {
     PENDING,
@@ -24,121 +22,201 @@ final class OwnerRule {
    *
    * @param claim why the store may be claimed; present if it is free
    */
-  record Ruling(Verdict verdict, Optional<Reason> claim) {
+  record Ruling(Verdict verdict, Optional<Reason> claim, Finding finding) {
+    static final Ruling COPY = of(Verdict.APART).with(Finding.COPY);
+
     static Ruling of(Verdict verdict) {
-      return new Ruling(verdict, Optional.empty());
+      return new Ruling(verdict, Optional.empty(), Finding.NONE);
     }
 
     static Ruling free(Reason why) {
-      return new Ruling(Verdict.FREE, Optional.of(why));
+      return new Ruling(Verdict.FREE, Optional.of(why), Finding.NONE);
     }
-  }
 
-  static Ruling decide(
-      OwnerRecord record, OwnerRecord.History history, Claimant me, Answer answer) {
-    if (me.intent() == Claimant.Intent.ORDER) {
-      return Ruling.free(Reason.ORDER);
+    Ruling with(Finding other) {
+      return new Ruling(verdict, claim, other);
     }
-    if (isOwner(record, me)) {
-      return Ruling.of(Verdict.OWNER);
-    }
-    return switch (me.role()) {
-      case EMPTY -> ofEmpty(record, me, answer);
-      case DOWN ->
-          wasReplacedWhileDown(record, me)
-              ? unlessAlive(record, me, answer, Verdict.TAKEN)
-              : Ruling.of(Verdict.APART);
-      case SERVING -> ofServing(record, history, me, answer);
-    };
-  }
-
-  /** A claim of empty nodes names no cluster yet, and belongs to the one that they restore. */
-  private static boolean isOwner(OwnerRecord record, Claimant me) {
-    if (!record.owner().cluster().isEmpty()) {
-      return record.owner().isSame(me.party());
-    }
-    return isOnMachineOf(record.owner(), me)
-        && !me.party().isAmong(record.replaced())
-        && (me.role() != Claimant.Role.SERVING || me.past().restored());
-  }
-
-  /** The machines of a cluster that only shared the store must not return with the owner's data. */
-  private static Ruling ofEmpty(OwnerRecord record, Claimant me, Answer answer) {
-    boolean ofRival =
-        record.exchange().rivals().stream().anyMatch(rival -> isOnMachineOf(rival, me));
-    return ofRival && !isOnMachineOf(record.owner(), me)
-        ? Ruling.of(Verdict.TAKEN)
-        : unlessAlive(record, me, answer, Verdict.TAKEN);
-  }
-
-  /** Clocks matter only if the cluster was cut off from its store when it went down. */
-  private static boolean wasReplacedWhileDown(OwnerRecord record, Claimant me) {
-    long served = me.past().servedMillis();
-    return record.replaced().stream()
-            .anyMatch(former -> former.isSame(me.party()) || isOnMachineOf(former, me))
-        && (served == 0 || served < record.millis());
-  }
-
-  private static Ruling ofServing(
-      OwnerRecord record, OwnerRecord.History history, Claimant me, Answer answer) {
-    Party own = me.party();
-    // A site that came back while its store failed has not served all the time.
-    long started = me.past().startedMillis();
-    boolean wasDown = started != 0 && started > record.millis();
-    if ((own.isAmong(record.mayReturn()) && !wasDown) || own.isSame(history.cluster())) {
-      return byAnswer(answer, Verdict.APART, Reason.RETURN);
-    }
-    if (own.isAmong(record.replaced())) {
-      return Ruling.of(Verdict.APART);
-    }
-    Claimant.Past past = me.past();
-    boolean inPlace = !past.instead().isEmpty() && past.instead().equals(record.owner().cluster());
-    if (own.isRecoveredFrom(record.owner()) || (past.restored() && inPlace)) {
-      return Ruling.free(Reason.PROOF);
-    }
-    // Any other cluster has other data, however long the owner is silent.
-    return past.restored() && (past.fromHere() || isOnMachineOf(record.owner(), me))
-        ? unlessAlive(record, me, answer, Verdict.APART)
-        : Ruling.of(Verdict.APART);
-  }
-
-  private static Ruling unlessAlive(
-      OwnerRecord record, Claimant me, Answer answer, Verdict ifAlive) {
-    return isGone(record, me.place())
-        ? Ruling.free(Reason.PROOF)
-        : byAnswer(answer, ifAlive, Reason.SILENCE);
-  }
-
-  private static Ruling byAnswer(Answer answer, Verdict ifAlive, Reason ifSilent) {
-    return switch (answer) {
-      case PENDING -> Ruling.of(Verdict.ASKING);
-      case ALIVE -> Ruling.of(ifAlive);
-      case SILENT -> Ruling.free(ifSilent);
-    };
-  }
-
-  static boolean isOnMachineOf(Party party, Claimant me) {
-    return party.machines().containsKey(me.place().address());
   }
 
   /**
-   * Whether each of the owner's machines never returns, or is back without its data. A copy of its
-   * network has the same addresses, so those prove nothing to a node on another machine.
+   * Decides.
+   *
+   * @param skewMillis how far this node's clock is ahead of the owner's; 0 if that is not known
    */
-  static boolean isGone(OwnerRecord record, Claimant.Place place) {
-    Party owner = record.owner();
-    Map<String, String> present = record.mayBeCopy(place) ? Map.of() : place.present();
-    return !owner.machines().isEmpty()
-        && owner.machines().entrySet().stream()
-            .allMatch(
-                machine ->
-                    place.gone().contains(machine.getValue())
-                        || Optional.ofNullable(present.get(machine.getKey()))
-                            .filter(
-                                data ->
-                                    data.isEmpty()
-                                        || !(owner.cluster().isEmpty()
-                                            || data.equals(owner.cluster())))
-                            .isPresent());
+  Ruling decide(OwnerRecord.History history, Answer answer, long skewMillis) {
+    if (me.intent() == Claimant.Intent.ORDER) {
+      return Ruling.free(Reason.ORDER);
+    }
+    if (isOwner()) {
+      return Ruling.of(Verdict.OWNER);
+    }
+    if (isCopy()) {
+      return me.role() == Role.EMPTY ? Ruling.of(Verdict.TAKEN) : Ruling.COPY;
+    }
+    return switch (me.role()) {
+      case EMPTY -> ofEmpty(answer);
+      case DOWN -> ofDown(answer);
+      case SERVING ->
+          isFormerOwner(history) ? ofFormerOwner(history, answer, skewMillis) : ofServing(answer);
+    };
+  }
+
+  OwnerMachines machines() {
+    return new OwnerMachines(record, me);
+  }
+
+  /** Whether the record names this node's cluster. */
+  boolean isOwner() {
+    if (record.owner().cluster().isEmpty()) {
+      return isOwnClaim();
+    }
+    if (me.has(Mark.REPLACED) && record.reason() == Reason.TIMELINE) {
+      // The record that named the successor was lost before the successor's first backup.
+      return false;
+    }
+    return hasOwnersData()
+        && machines().areOwn()
+        && (!me.isKnownCopy() || me.role() == Role.SERVING);
+  }
+
+  /** A claim of empty nodes names no cluster yet, and belongs to the one that they restore. */
+  private boolean isOwnClaim() {
+    return isOnMachineOf(record.owner())
+        && !me.asOwner().isAmong(record.replaced())
+        && (me.role() != Role.SERVING || me.past().restored())
+        && (!me.isKnownCopy() || machines().areOwn());
+  }
+
+  /** Whether this is the owner or a clone of it. */
+  boolean hasOwnersData() {
+    return record.owner().isSame(me.asOwner());
+  }
+
+  boolean isCopy() {
+    return me.isKnownCopy() || me.has(Mark.COPY);
+  }
+
+  /** A recovery has given up the members without a quorum, so their answers do not count. */
+  boolean asksQuorum() {
+    return !isCopy() && me.party().isRecoveredFrom(record.owner()) && machines().areOwn();
+  }
+
+  /**
+   * A node on an unrecorded machine may hold the owner's last data, so it answers empty nodes. It
+   * does not answer a cluster with its ID, which may be its own.
+   */
+  boolean answersForOwner() {
+    return me.role() == Role.DOWN
+        && hasOwnersData()
+        && !isCopy()
+        && !me.has(Mark.REPLACED)
+        && record.exchange().rivals().stream()
+            .noneMatch(rival -> rival.cluster().equals(me.party().cluster()));
+  }
+
+  /** The machines of a cluster that only shared the store must not return with the owner's data. */
+  private Ruling ofEmpty(Answer answer) {
+    boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
+    return ofRival && !isOnMachineOf(record.owner())
+        ? Ruling.of(Verdict.TAKEN)
+        : unlessAlive(answer, Verdict.TAKEN);
+  }
+
+  private Ruling ofDown(Answer answer) {
+    if (!isReplaced() || me.past().servedMillis() == Long.MAX_VALUE) {
+      return Ruling.of(Verdict.APART);
+    }
+    return hasSuccessorServed() ? Ruling.of(Verdict.TAKEN) : unlessAlive(answer, Verdict.TAKEN);
+  }
+
+  private boolean isReplaced() {
+    return !hasOwnersData() && record.replaced().stream().anyMatch(this::continues);
+  }
+
+  /** A recovery does not make replaced data current. A bare claim is known only by its machines. */
+  private boolean continues(Party former) {
+    Party own = me.party();
+    return former.isSame(own)
+        || (own.isRecoveredFrom(former) && !own.isRecoveredFrom(record.owner()))
+        || (isOnMachineOf(former) && !me.past().restored());
+  }
+
+  /**
+   * A cluster writes its ID into the record when it serves. The first cluster of a store is
+   * nobody's successor: it is a copy or a standby of the cluster whose data it got.
+   */
+  private boolean hasSuccessorServed() {
+    boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= 1;
+    return !first
+        && Stream.concat(
+                Stream.of(record.owner()),
+                record.replaced().stream().takeWhile(former -> !continues(former)))
+            .anyMatch(later -> !later.cluster().isEmpty());
+  }
+
+  private boolean isFormerOwner(OwnerRecord.History history) {
+    return isReplaced() || (!hasOwnersData() && me.party().isSame(history.cluster()));
+  }
+
+  /** A cluster that has served all the time is never stopped, and may get its store back. */
+  private Ruling ofFormerOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
+    long started = me.past().startedMillis();
+    boolean dated = record.millis() != 0;
+    boolean wasDown = started != 0 && (!dated || started > record.millis() + skewMillis);
+    if (wasDown && isReplaced() && hasSuccessorServed()) {
+      boolean certain = answer == Answer.ALIVE && (dated || me.has(Mark.UNLISTED));
+      return Ruling.of(Verdict.APART).with(certain ? Finding.OUTDATED : Finding.NONE);
+    }
+    boolean mayReturn =
+        (me.party().isAmong(record.mayReturn()) && !wasDown)
+            || me.party().isSame(history.cluster());
+    Ruling apart = Ruling.of(Verdict.APART);
+    Ruling ruling = mayReturn ? byAnswer(answer, apart, Ruling.free(Reason.RETURN)) : apart;
+    boolean servedThrough = started == 0 || (!wasDown && answer == Answer.ALIVE);
+    return servedThrough ? ruling.with(Finding.SERVED_THROUGH) : ruling;
+  }
+
+  private Ruling ofServing(Answer answer) {
+    if (hasOwnersData()) {
+      return machines().areGone()
+          ? Ruling.of(Verdict.OWNER)
+          : byAnswer(answer, Ruling.COPY, Ruling.of(Verdict.OWNER));
+    }
+    if (me.party().isRecoveredFrom(record.owner())) {
+      return unlessCopy(!machines().canTellCopies() || machines().areOthersGone(), answer);
+    }
+    Claimant.Past past = me.past();
+    boolean inPlace = !past.instead().isEmpty() && past.instead().equals(record.owner().cluster());
+    if (past.restored() && inPlace) {
+      return unlessCopy(machines().areOwn() || machines().areGone(), answer);
+    }
+    // Any other cluster has other data, however long the owner is silent.
+    return past.restored() && (past.fromHere() || isOnMachineOf(record.owner()))
+        ? unlessAlive(answer, Verdict.APART)
+        : Ruling.of(Verdict.APART);
+  }
+
+  private static Ruling unlessCopy(boolean proven, Answer answer) {
+    return proven
+        ? Ruling.free(Reason.PROOF)
+        : byAnswer(answer, Ruling.COPY, Ruling.free(Reason.SILENCE));
+  }
+
+  private Ruling unlessAlive(Answer answer, Verdict ifAlive) {
+    return machines().areGone()
+        ? Ruling.free(Reason.PROOF)
+        : byAnswer(answer, Ruling.of(ifAlive), Ruling.free(Reason.SILENCE));
+  }
+
+  private static Ruling byAnswer(Answer answer, Ruling ifAlive, Ruling ifSilent) {
+    return switch (answer) {
+      case PENDING -> Ruling.of(Verdict.ASKING);
+      case ALIVE -> ifAlive;
+      case SILENT -> ifSilent;
+    };
+  }
+
+  boolean isOnMachineOf(Party party) {
+    return party.machines().containsKey(me.place().address());
   }
 }

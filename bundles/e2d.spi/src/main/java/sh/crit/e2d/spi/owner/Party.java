@@ -11,7 +11,8 @@ import sh.crit.e2d.spi.snapshot.RestoreTime;
  *
  * @param cluster the ID in hexadecimal digits; empty for nodes that have no data yet
  * @param term Raft's term, which jumps in a recovery; 0 if it is not known
- * @param leftTimeline the timeline of this ID that a companion's cluster does not continue; or 0
+ * @param leftTimeline the timeline of this ID that a copy or a companion's cluster does not
+ *     continue; or 0
  * @param machines the address of each member, with its platform's ID or an empty text. A companion
  *     names none
  * @param node the name of one of its nodes

@@ -30,8 +30,16 @@ class NetworkCopyTest {
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));
-    return OwnerRule.isGone(
-        record, new Claimant.Place(address, fingerprint, present, Set.of(), Duration.ofMinutes(5)));
+    Claimant.Place place =
+        new Claimant.Place(address, fingerprint, present, Set.of(), Duration.ofMinutes(5));
+    Claimant me =
+        new Claimant(
+            Party.of(0, 0, ""),
+            Claimant.Role.EMPTY,
+            Claimant.Intent.ASK,
+            place,
+            Claimant.Past.NONE);
+    return new OwnerMachines(record, me).areGone();
   }
 
   @Test
