@@ -224,6 +224,14 @@ public sealed interface Step {
     }
   }
 
+  /** Try to back up a cluster that had been replaced before it started, and stop its etcd. */
+  record StopReplaced() implements Step {
+    @Override
+    public String describe() {
+      return "back up the replaced cluster and stop etcd";
+    }
+  }
+
   /** No longer wait for the cluster that has removed this node, so that it can be restored. */
   record GiveUpCluster(long clusterId) implements Step {
     @Override

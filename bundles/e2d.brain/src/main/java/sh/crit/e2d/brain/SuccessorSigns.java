@@ -1,6 +1,7 @@
 package sh.crit.e2d.brain;
 
 import java.util.Map;
+import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.StoreStanding;
 
@@ -10,9 +11,13 @@ import sh.crit.e2d.api.model.StoreStanding;
  * @param addresses of those that discovery names and whose node was never heard
  * @param store whose the backup store is
  * @param sinceNanos when the node began to look, which is when a majority of the members was there
+ * @param outranked the clusters beside whose nodes this one has served as the store's owner
  */
 public record SuccessorSigns(
-    Map<HostPort, Occupant> addresses, Fact<StoreStanding> store, long sinceNanos) {
+    Map<HostPort, Occupant> addresses,
+    Fact<StoreStanding> store,
+    long sinceNanos,
+    Set<Long> outranked) {
   /**
    * Why a node waits for these signs. Core polls for them only while a decision has this reason.
    */
@@ -33,7 +38,10 @@ public record SuccessorSigns(
   /** For a node without a store, which has not asked any address. */
   public static final SuccessorSigns NONE =
       new SuccessorSigns(
-          Map.of(), new Fact.Known<>(StoreStanding.VACANT, "configuration", 0), Long.MIN_VALUE);
+          Map.of(),
+          new Fact.Known<>(StoreStanding.VACANT, "configuration", 0),
+          Long.MIN_VALUE,
+          Set.of());
 
   /** What runs at an address. */
   public enum Occupant {

@@ -28,6 +28,7 @@ import java.util.Optional;
  *     does not send it. Nodes that send it also support {@link Ballot#time}
  * @param vitals what it has measured; empty if its version does not send that
  * @param machine what it knows of machines; empty if its version does not send that
+ * @param owner what it knows of the store's owner; empty if its version does not send that
  */
 public record NodeInfo(
     String name,
@@ -49,7 +50,8 @@ public record NodeInfo(
     long letGoBy,
     Optional<BackupState> backup,
     Optional<Vitals> vitals,
-    Optional<MachineInfo> machine) {
+    Optional<MachineInfo> machine,
+    Optional<OwnerInfo> owner) {
   /** Messages of earlier versions do not have all fields. */
   public NodeInfo {
     reason = reason == null ? null : FoundingNames.withoutClusterToken(reason);
@@ -60,6 +62,53 @@ public record NodeInfo(
     backup = backup == null ? Optional.empty() : backup;
     vitals = vitals == null ? Optional.empty() : vitals;
     machine = machine == null ? Optional.empty() : machine;
+    owner = owner == null ? Optional.empty() : owner;
+  }
+
+  /** A node that says nothing of the store's owner. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy,
+      Optional<BackupState> backup,
+      Optional<Vitals> vitals,
+      Optional<MachineInfo> machine) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        backup,
+        vitals,
+        machine,
+        Optional.empty());
   }
 
   /** A node that says nothing of machines. */

@@ -103,10 +103,7 @@ final class EtcdRunningRules {
       boolean unrivalled = duplicates.isEmpty() && isUnrivalled(context, cluster);
       return upkeep(context, cluster)
           .filter(decision -> unrivalled && decision.step().isPresent())
-          .filter(
-              any ->
-                  strangers(context, cluster)
-                      .allMatch(p -> StoreOwners.outranks(context, p.data())))
+          .filter(any -> StoreOwners.isOwner(context))
           .orElseGet(
               () ->
                   new DecisionBuilder(context, Situation.TWO_CLUSTERS)

@@ -11,6 +11,7 @@ import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.context.StoreOwners;
 import sh.crit.e2d.brain.internal.founding.BackupChoice;
 import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
 import sh.crit.e2d.brain.internal.healing.Healing;
@@ -56,6 +57,10 @@ public final class RuleSelector {
     Optional<Decision> rewinding = InPlaceRestore.decide(context);
     if (rewinding.isPresent()) {
       return rewinding.get();
+    }
+    Optional<Decision> replaced = StoreOwners.stopReplaced(context);
+    if (replaced.isPresent()) {
+      return replaced.get();
     }
     if (context.etcd().running()) {
       return Healing.decide(context, EtcdRunningRules.decide(context));

@@ -109,6 +109,7 @@ final class StoppedMemberRules {
             .or(() -> DuplicateMembers.refuse(context))
             .or(() -> DivergedClusters.among(context))
             .or(() -> StoreOwners.refuse(context))
+            .or(() -> StoreOwners.refuseForMember(context))
             .orElseGet(() -> byMajority(context, DataMembers.of(context)));
     return decision
         .step()

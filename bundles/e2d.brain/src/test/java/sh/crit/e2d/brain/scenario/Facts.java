@@ -78,6 +78,7 @@ final class Facts {
   private Fact<BackupState> backup = known(BackupState.NOT_CONFIGURED, Duration.ZERO);
   private final Map<HostPort, Occupant> occupants = new HashMap<>();
   private Fact<StoreStanding> restored = known(StoreStanding.VACANT, Duration.ZERO);
+  private Set<Long> outranked = Set.of();
   private long lookingSince = Long.MIN_VALUE;
   private Optional<StepReport> lastStep = Optional.empty();
   private Optional<Rewind> rewind = Optional.empty();
@@ -136,7 +137,7 @@ final class Facts {
                 named,
                 sightings,
                 heartbeats,
-                new SuccessorSigns(occupants, restored, lookingSince),
+                new SuccessorSigns(occupants, restored, lookingSince, outranked),
                 machines.report()),
             cluster,
             backup,
@@ -246,6 +247,12 @@ final class Facts {
       case "since" -> lookingSince = before(Terms.ago(words));
       case "restored" -> standing(StoreStanding.Verdict.FREE, words.oneOf(RestoreTrace.class));
       case "store" -> standing(words.oneOf(StoreStanding.Verdict.class), RestoreTrace.NONE);
+      case "outranked" -> outranked = Set.of(Terms.cluster(words));
+      case "finding" ->
+          restored =
+              known(
+                  restored.value().orElseThrow().with(words.oneOf(StoreStanding.Finding.class)),
+                  Duration.ZERO);
       case "store-pending" -> restored = new Fact.Unknown<>("being read", "scenario", NOW, true);
       case "store-failed" -> restored = unknown("timeout", Duration.ZERO);
       case "nothing-at" -> Terms.addresses(words).forEach(a -> occupants.put(a, Occupant.NOTHING));

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.RecoveryRecord;
@@ -39,6 +40,7 @@ final class Peers {
   private Optional<Rewind> rewind = Optional.empty();
   private Optional<Stance> stance = Optional.empty();
   private long removedBy;
+  private Optional<OwnerInfo> owner = Optional.empty();
   private Optional<MachineInfo> machine = Optional.empty();
   private Optional<BackupState> backup = Optional.empty();
   private Duration age = Duration.ofSeconds(1);
@@ -81,6 +83,9 @@ final class Peers {
       case "removed-by" -> removedBy = Terms.cluster(words);
       case "backup" -> backup = Optional.of(Terms.backup(words));
       case "machine" -> machine = Optional.of(machine(words));
+      case "replaced" ->
+          owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "cluster c9", ""));
+      case "owner" -> owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.OWNER, "", ""));
       case "committed" -> committed = true;
       default -> throw words.unknown(word);
     }
@@ -107,7 +112,8 @@ final class Peers {
         removedBy,
         backup,
         Optional.empty(),
-        machine);
+        machine,
+        owner);
   }
 
   private MachineInfo machine(Words words) {

@@ -54,6 +54,8 @@ final class Steps {
       return "evict #" + HexId.format(gone.member().id()) + " gone";
     } else if (step instanceof Step.StoreRemains) {
       return "store-remains";
+    } else if (step instanceof Step.StopReplaced) {
+      return "stop-replaced";
     } else if (step instanceof Step.GiveUpCluster) {
       return "give-up";
     } else if (step instanceof Step.Halt) {

@@ -87,8 +87,8 @@ public enum WaitingState {
           + " takeover here; %s"),
   REPLACED(
       "the operator:",
-      "stop e2d here and move the data directory away; or, to go on with the data here, stop that"
-          + " cluster and run e2d takeover"),
+      "to restore that cluster's state here, stop it, and move the data directory away on each node"
+          + " here while e2d is stopped; to keep the old data, stop that cluster and run e2d takeover"),
   STANDBY("this standby applies no changes: %s", "e2d follow starts it over"),
 
   // The operator has ordered it.

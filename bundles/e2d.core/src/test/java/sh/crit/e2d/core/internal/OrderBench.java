@@ -50,6 +50,8 @@ import sh.crit.e2d.spi.etcd.EtcdProcess;
 import sh.crit.e2d.spi.etcd.EtcdProgram;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.StoreOwnership;
 import sh.crit.e2d.spi.pods.Orchestrator;
 import sh.crit.e2d.spi.standby.StandbyOrders;
 
@@ -92,6 +94,9 @@ public final class OrderBench {
   public final BenchQuestions questions = new BenchQuestions();
   public final List<String> progress = new ArrayList<>();
 
+  /** Answers the question whether the cluster has a quorum elsewhere. */
+  public StoreOwnership probes = claimant -> StoreStanding.VACANT;
+
   public Optional<Orchestrator> orchestrator = Optional.empty();
   public final PodSetReader pods = new PodSetReader(() -> orchestrator, Map::of, scheduler::nanos);
   private final LocalEtcd process = new LocalEtcd();
@@ -113,8 +118,14 @@ public final class OrderBench {
         questions,
         () -> Vitals.NONE,
         new OwnerParts(
-            () -> Optional.of(claimant -> StoreStanding.VACANT),
+            () ->
+                Optional.of(
+                    claimant ->
+                        claimant.intent() == Claimant.Intent.PROBE
+                            ? probes.turn(claimant)
+                            : StoreStanding.VACANT),
             new FileOwnerMemory(new NodeFiles(Path.of("/nonexistent")), scheduler::wallClock),
+            "",
             "",
             ""));
   }

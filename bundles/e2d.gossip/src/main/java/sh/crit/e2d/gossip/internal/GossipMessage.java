@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
@@ -48,6 +49,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
 
   private static final Type VITALS = new TypeToken<Optional<Vitals>>() {}.getType();
   private static final Type MACHINE = new TypeToken<Optional<MachineInfo>>() {}.getType();
+  private static final Type OWNER = new TypeToken<Optional<OwnerInfo>>() {}.getType();
 
   private static final Type OFFER = new TypeToken<Optional<BackupState.Offer>>() {}.getType();
   private static final Type CHOICE = new TypeToken<Optional<BackupState.Choice>>() {}.getType();
@@ -74,6 +76,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(CHOICE, reader(BackupState.Choice.class))
           .registerTypeAdapter(MACHINE, writer())
           .registerTypeAdapter(MACHINE, reader(MachineInfo.class))
+          .registerTypeAdapter(OWNER, writer())
+          .registerTypeAdapter(OWNER, reader(OwnerInfo.class))
           .registerTypeAdapter(VITALS, writer())
           .registerTypeAdapter(VITALS, vitals())
           .create();

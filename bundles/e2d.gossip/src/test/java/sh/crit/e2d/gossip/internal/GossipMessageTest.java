@@ -22,6 +22,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
@@ -214,5 +215,18 @@ class GossipMessageTest {
   private static GossipMessage decode(String text) throws IOException {
     byte[] bytes = ("__" + text).getBytes(StandardCharsets.UTF_8);
     return GossipMessage.decode(bytes, 2, bytes.length - 2);
+  }
+
+  @Test
+  void anOwnerStateOfALaterVersionIsNone() throws IOException {
+    OwnerInfo sent = new OwnerInfo("a:2380", "f", OwnerInfo.State.COPY, "", "");
+    String text =
+        text(GossipMessage.of(5, FULL))
+            .replace("\"letGoBy\"", "\"owner\":" + new Gson().toJson(sent) + ",\"letGoBy\"");
+
+    assertEquals(Optional.of(sent), decode(text(decode(text))).node().owner());
+    assertEquals(
+        OwnerInfo.State.NONE,
+        decode(text.replace("COPY", "LATER")).node().owner().orElseThrow().state());
   }
 }

@@ -4,11 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.StoreStanding.Finding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.common.text.Awaited;
 import sh.crit.e2d.common.text.HumanText;
@@ -70,6 +74,55 @@ public final class StoreOwners {
         : refuse(context);
   }
 
+  /**
+   * Stops a cluster that had been replaced before it started. A stopped member stays down even
+   * while the others still have a quorum.
+   */
+  public static Optional<Decision> stopReplaced(RuleContext context) {
+    if (!is(context, Verdict.TAKEN)
+        || context.store().value().orElseThrow().finding() != Finding.OUTDATED) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        context.etcd().running()
+            ? new DecisionBuilder(context, Situation.STORE_OWNED)
+                .step(
+                    NodeStatus.DEGRADED,
+                    owner(context) + " had replaced this cluster before it started",
+                    new Step.StopReplaced())
+            : replacedBy(context, owner(context)));
+  }
+
+  /** Refuses if another member knows of a successor, and this node's store has nothing to say. */
+  public static Optional<Decision> refuseForMember(RuleContext context) {
+    if (!context.hasStore()
+        || (context.store().value().isPresent() && !is(context, Verdict.VACANT))
+        || context.store().isPending()) {
+      return Optional.empty();
+    }
+    DataDescriptor own = context.data();
+    return context.clusterPeers().stream()
+        .filter(p -> own.members().stream().anyMatch(m -> p.data().isOf(own.clusterId(), m.id())))
+        .flatMap(p -> successorOf(p).stream())
+        .findFirst()
+        .map(successor -> replacedBy(context, successor));
+  }
+
+  private static Optional<String> successorOf(NodeInfo node) {
+    return node.owner().map(OwnerInfo::replacedBy).filter(name -> !name.isEmpty());
+  }
+
+  private static Decision replacedBy(RuleContext context, String successor) {
+    return new DecisionBuilder(context, Situation.STORE_OWNED)
+        .refuse(
+            SuccessorSigns.OWNER_LIVES,
+            List.of(
+                "etcd is not started, because "
+                    + successor
+                    + " has replaced this one while it was down"),
+            WaitingState.REPLACED.of());
+  }
+
   /** Refuses while another cluster is known to own the store. */
   public static Optional<Decision> refuse(RuleContext context) {
     if (!is(context, Verdict.TAKEN)) {
@@ -77,14 +130,7 @@ public final class StoreOwners {
     }
     DecisionBuilder builder = new DecisionBuilder(context, Situation.STORE_OWNED);
     if (context.data().isIntact()) {
-      return Optional.of(
-          builder.refuse(
-              SuccessorSigns.OWNER_LIVES,
-              List.of(
-                  "etcd is not started, because "
-                      + owner(context)
-                      + " has replaced this one while it was down"),
-              WaitingState.REPLACED.of()));
+      return Optional.of(replacedBy(context, owner(context)));
     }
     String rival = context.store().value().orElseThrow().rival();
     String end =
@@ -101,14 +147,18 @@ public final class StoreOwners {
             WaitingState.STORE_TAKEN.of(COPY, end)));
   }
 
-  /**
-   * Whether the store names this node's cluster, so that the data of another one holds nothing up.
-   * Nodes may each have a store of their own, so data that may be of a later restore still does.
-   */
-  public static boolean outranks(RuleContext context, DataDescriptor other) {
-    return is(context, Verdict.OWNER)
-        && (context.store().value().orElseThrow().replaced().contains(other.clusterId())
-            || other.revision() < context.data().revision());
+  /** Whether the store names this node's cluster. */
+  public static boolean isOwner(RuleContext context) {
+    return is(context, Verdict.OWNER);
+  }
+
+  /** Whether a node of another cluster is known not to hold a successor of this one. */
+  public static boolean outranks(RuleContext context, NodeInfo other) {
+    long cluster = other.data().clusterId();
+    boolean claims = other.owner().filter(o -> o.state() == OwnerInfo.State.OWNER).isPresent();
+    return successorOf(other).isPresent()
+        || (!claims && context.seen().peers().signs().outranked().contains(cluster))
+        || (isOwner(context) && context.store().value().orElseThrow().replaced().contains(cluster));
   }
 
   /** Whether the owner may have stored more since the founders chose their backup. */

@@ -54,14 +54,31 @@ public final class Successors {
     long own = context.data().clusterId();
     return sameToken(context)
         .filter(p -> context.clusterPeers().contains(p) || mayBeRestored(context, p.data()))
+        .filter(p -> p.data().isIntact() && p.data().clusterId() != own)
+        .filter(p -> !StoreOwners.outranks(context, p) && !isLeftover(context, p))
         .map(NodeInfo::data)
-        .filter(data -> data.isIntact() && data.clusterId() != own)
-        .filter(data -> !StoreOwners.outranks(context, data))
         .findFirst()
         .map(
             other ->
                 DivergedClusters.refuseOther(
                     context, own, other.clusterId(), later(context.data(), other)));
+  }
+
+  /**
+   * A lower revision may also be that of the right cluster, so it counts only against stopped nodes
+   * that could not start their cluster.
+   */
+  private static boolean isLeftover(RuleContext context, NodeInfo node) {
+    DataDescriptor other = node.data();
+    long holders = context.present().stream().filter(p -> p.data().isOf(other.clusterId())).count();
+    long voters =
+        other.members().isEmpty()
+            ? node.requiredClusterSize()
+            : other.members().stream().filter(m -> !m.learner()).count();
+    return other.revision() < context.data().revision()
+        && !node.etcdRunning()
+        && holders < ClusterSpec.quorum(voters)
+        && (StoreOwners.isOwner(context) || DataMembers.of(context).majorityHere());
   }
 
   /** Helps the operator to choose. It proves nothing, because both may have taken writes since. */

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
@@ -27,6 +28,7 @@ final class Announcement {
       NodeState state,
       Observation seen,
       Optional<Decision> decision,
+      OwnerInfo owner,
       boolean stopping,
       long nowNanos) {
     NodeStatus status =
@@ -54,7 +56,8 @@ final class Announcement {
         state.removedBy(),
         backup(config, seen, decision),
         Optional.of(seen.etcd().vitals()),
-        Optional.of(machine(config, seen, decision, nowNanos)));
+        Optional.of(machine(config, seen, decision, nowNanos)),
+        Optional.of(owner));
   }
 
   private static MachineInfo machine(

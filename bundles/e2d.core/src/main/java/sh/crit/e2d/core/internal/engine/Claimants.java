@@ -12,8 +12,7 @@ import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.brain.Observation;
-import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
@@ -23,47 +22,43 @@ import sh.crit.e2d.spi.owner.Claimant.Role;
 import sh.crit.e2d.spi.owner.Party;
 
 /** Describes this node to the owner of its store. */
-record Claimants(EngineConfig config, EngineState at, OwnerParts parts) {
+record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
    * Returns what this node is.
    *
-   * @param known about the cluster of its data, which is 0 without data
+   * @param lastTerm counts while an etcd without a quorum does not tell its term
    */
-  Claimant of(OwnerMemory.Content known) {
-    Observation seen = at.seen();
-    Optional<ClusterReading> quorum = quorum(seen, known.cluster());
-    Role role = quorum.isPresent() ? Role.SERVING : known.cluster() == 0 ? Role.EMPTY : Role.DOWN;
+  Claimant of(OwnerKnowledge known, long lastTerm) {
+    long cluster = known.saved().cluster();
+    Optional<ClusterReading> quorum = nodes.quorum();
+    Role down = cluster == 0 ? Role.EMPTY : Role.DOWN;
     long term =
         quorum
             .map(ClusterReading::term)
-            .or(() -> seen.etcd().data().value().map(DataDescriptor::term))
-            .orElse(0L);
+            .or(() -> at.seen().etcd().data().value().map(DataDescriptor::term))
+            .filter(told -> told != 0)
+            .orElse(lastTerm);
     Map<String, String> machines = new HashMap<>();
-    members(quorum).forEach(url -> machines.put(address(url), machine(url)));
-    Party party = Party.of(known.cluster(), term, seen.self().name()).on(machines);
+    Map<String, String> fingerprints = new HashMap<>();
+    for (Host host : hosts()) {
+      machines.put(host.address(), host.machine());
+      fingerprints.put(host.address(), host.fingerprint());
+    }
+    fingerprints.put(own().address(), parts.fingerprint());
     return new Claimant(
-        party,
-        role,
-        intent(at, known),
-        place(known.cluster()),
-        new Claimant.Past(false, false, "", known.servedMillis(), known.startedMillis()));
-  }
-
-  /** The cluster, if it has a quorum and this node's etcd runs in it. */
-  static Optional<ClusterReading> quorum(Observation seen, long cluster) {
-    return seen.cluster()
-        .value()
-        .filter(
-            c ->
-                seen.etcd().running()
-                    && c.clusterId() == cluster
-                    && c.members().stream().anyMatch(m -> m.isAt(seen.self().peerUrl())));
+        Party.of(cluster, term, at.seen().self().name()).on(machines),
+        quorum.isPresent() ? Role.SERVING : down,
+        intent(known.saved()),
+        place(cluster, fingerprints),
+        known.past(nodes, parts.home(config.peerUrl())));
   }
 
   /** A node that is about to join must not take its own cluster's answer for that of a rival. */
-  static Intent intent(EngineState at, OwnerMemory.Content known) {
-    String reason = at.decision().reason();
-    if (quorum(at.seen(), known.cluster()).isPresent() || reason.equals(SuccessorSigns.CLAIMING)) {
+  private Intent intent(OwnerMemory.Content known) {
+    if (known.stopped()) {
+      return Intent.WATCH;
+    }
+    if (nodes.quorum().isPresent() || at.decision().reason().equals(SuccessorSigns.CLAIMING)) {
       return Intent.CLAIM;
     }
     boolean asks =
@@ -73,42 +68,64 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts) {
     return asks ? Intent.ASK : Intent.WATCH;
   }
 
-  private Stream<String> members(Optional<ClusterReading> quorum) {
-    List<Member> listed =
-        quorum
-            .map(ClusterReading::members)
-            .or(() -> at.seen().etcd().data().value().map(DataDescriptor::members))
-            .orElse(List.of());
-    return listed.isEmpty()
-        ? Stream.concat(Stream.of(config.peerUrl()), present().map(NodeInfo::peerUrl))
-        : listed.stream().flatMap(member -> member.peerUrls().stream().limit(1));
+  /** Where a member runs. The member list of a clone still has the addresses of its original. */
+  private record Host(String address, String fingerprint, String machine) {}
+
+  private List<Host> hosts() {
+    return nodes.members().isEmpty()
+        ? Stream.concat(Stream.of(own()), nodes.present().map(this::hostOf)).toList()
+        : nodes.members().stream().flatMap(member -> hostOf(member).stream()).toList();
   }
 
-  private Stream<NodeInfo> present() {
-    return CompetingNodes.heardSince(
-        at.atNanos() - config.spec().presence().toNanos(), at.seen().peers().sightings())
-        .stream();
+  private Host own() {
+    return new Host(
+        parts.address(config.peerUrl()),
+        parts.fingerprint(),
+        at.seen().peers().platform().own().map(CloudMachine::id).orElse(""));
+  }
+
+  private Optional<Host> hostOf(Member member) {
+    if (nodes.isSelf(member)) {
+      return Optional.of(own());
+    }
+    return nodes
+        .lastHeard(member)
+        .map(this::hostOf)
+        .or(
+            () ->
+                member.peerUrls().stream()
+                    .findFirst()
+                    .map(url -> new Host(parts.address(url), "", machine(url))));
+  }
+
+  private Host hostOf(NodeInfo node) {
+    return new Host(
+        address(node),
+        node.owner().map(OwnerInfo::fingerprint).orElse(""),
+        machine(node.peerUrl()));
+  }
+
+  private String address(NodeInfo node) {
+    return node.owner().map(OwnerInfo::address).orElseGet(() -> parts.address(node.peerUrl()));
   }
 
   private String machine(String peerUrl) {
-    PlatformReport platform = at.seen().peers().platform();
-    Optional<CloudMachine> found =
-        peerUrl.equals(config.peerUrl())
-            ? platform.own()
-            : present()
-                .filter(p -> p.peerUrl().equals(peerUrl))
-                .findFirst()
-                .flatMap(p -> platform.at(p.gossip()));
-    return found.map(CloudMachine::id).orElse("");
+    return nodes
+        .present()
+        .filter(p -> p.peerUrl().equals(peerUrl))
+        .findFirst()
+        .flatMap(p -> at.seen().peers().platform().at(p.gossip()))
+        .map(CloudMachine::id)
+        .orElse("");
   }
 
-  private Claimant.Place place(long cluster) {
+  private Claimant.Place place(long cluster, Map<String, String> members) {
     Map<String, String> data = new HashMap<>();
-    present()
+    nodes
+        .present()
         .filter(p -> p.data().isIntact() || (p.data().isAbsent() && !p.etcdRunning()))
-        .forEach(
-            p -> data.put(address(p.peerUrl()), Party.of(p.data().clusterId(), 0, "").cluster()));
-    data.put(address(config.peerUrl()), Party.of(cluster, 0, "").cluster());
+        .forEach(p -> data.put(address(p), Party.of(p.data().clusterId(), 0, "").cluster()));
+    data.put(own().address(), Party.of(cluster, 0, "").cluster());
     // A volume that is kept may run on another machine by now.
     Set<String> gone =
         at.seen().peers().platform().machines().value().orElse(List.of()).stream()
@@ -116,11 +133,12 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts) {
             .map(CloudMachine::id)
             .collect(Collectors.toSet());
     return new Claimant.Place(
-        address(config.peerUrl()), parts.fingerprint(), data, gone, config.spec().healthTimeout());
-  }
-
-  private String address(String peerUrl) {
-    String site = parts.site();
-    return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
+        own().address(),
+        parts.fingerprint(),
+        data,
+        gone,
+        config.spec().healthTimeout(),
+        parts.boot(),
+        members);
   }
 }

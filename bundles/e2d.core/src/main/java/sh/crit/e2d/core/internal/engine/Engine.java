@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
@@ -220,7 +221,14 @@ public final class Engine implements AutoCloseable {
   /** Takes the backup store from its owner by an order. */
   public CompletableFuture<Void> takeStore() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    scheduler.execute(() -> observer.owner().takeOver(done));
+    scheduler.execute(() -> observer.owner().takeOver(config, done));
+    return done;
+  }
+
+  /** Takes one turn in asking through the store whether the cluster has a quorum elsewhere. */
+  public CompletableFuture<StoreStanding> probeQuorum() {
+    CompletableFuture<StoreStanding> done = new CompletableFuture<>();
+    scheduler.execute(() -> observer.owner().probe(done));
     return done;
   }
 
@@ -278,6 +286,7 @@ public final class Engine implements AutoCloseable {
                 state,
                 seen,
                 snapshot.map(EngineState::decision),
+                observer.owner().announcement(config),
                 stopping,
                 scheduler.nanos()));
   }

@@ -22,7 +22,7 @@ final class MachineId {
 
   /**
    * Tells this machine from one with the same address, which may come from the same image. If the
-   * result changes, a restore after a total loss only takes longer.
+   * result changes, the node has to ask the store's owner first.
    */
   static String fingerprint() {
     String card = "";

@@ -181,7 +181,7 @@ final class Observer {
             discovered.fact(),
             process.running() ? offers.believed(heard, state, config) : heard,
             heartbeat.heartbeats(),
-            successors.signs(standing),
+            successors.signs(standing, owner.outranked()),
             platform.report()),
         cluster.fact(),
         backup(config, state),

@@ -13,12 +13,14 @@ import sh.crit.e2d.spi.owner.StoreOwnership;
  * @param service empty until the bundle for backups has started
  * @param site tells networks apart that have the same addresses; may be empty
  * @param fingerprint of this machine, where there is no site; may be empty
+ * @param boot identifies the running kernel; may be empty
  */
 public record OwnerParts(
     Supplier<Optional<StoreOwnership>> service,
     OwnerMemory memory,
     String site,
-    String fingerprint) {
+    String fingerprint,
+    String boot) {
   private static final Path KUBERNETES =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
 
@@ -26,7 +28,22 @@ public record OwnerParts(
   public static OwnerParts ofThisMachine(
       Supplier<Optional<StoreOwnership>> service, OwnerMemory memory, String peerUrl) {
     String site = siteOf(peerUrl);
-    return new OwnerParts(service, memory, site, site.isEmpty() ? MachineId.fingerprint() : "");
+    return new OwnerParts(
+        service,
+        memory,
+        site,
+        site.isEmpty() ? MachineId.fingerprint() : "",
+        MachineId.read(Path.of("/proc/sys/kernel/random/boot_id"), ""));
+  }
+
+  /** The address of a peer URL in the owner's record. */
+  String address(String peerUrl) {
+    return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
+  }
+
+  /** Tells this node from a clone of its disk. */
+  String home(String peerUrl) {
+    return address(peerUrl) + " " + fingerprint;
   }
 
   /**

@@ -1,113 +1,96 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.StoreStanding.Finding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
 import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /**
- * Takes this node's turns in the ownership of its store, and remembers what has to outlast a
- * restart. Used on the decision thread only.
+ * Feeds the store's answers, the members' messages and {@code e2d takeover} into the {@link
+ * OwnerKnowledge}, and saves it. Used on the decision thread only.
  */
 final class OwnerPoller {
-  private static final String SOURCE = "owner of the store";
-
-  /** A start waits so long for a store that fails, because that may have lost its power too. */
-  private static final Duration FAILING = Duration.ofSeconds(10);
-
-  /** And so long for one that was asked and says nothing. */
-  private static final Duration HANGING = Duration.ofSeconds(30);
-
-  /** And so long for the bundles that ask it, which start slowly when a whole site boots. */
-  private static final Duration UNASKED = Duration.ofMinutes(2);
+  /** A larger difference between the two clocks means that the wall clock was set. */
+  private static final long CLOCK_STEP_MILLIS = 2000;
 
   private final OwnerParts parts;
   private final Scheduler scheduler;
   private final Runnable onNews;
-  private final FactPoller<StoreStanding> turns;
-  private Content known = Content.NONE;
+  private final OwnerTurns turns;
+  private OwnerKnowledge known = OwnerKnowledge.of(Content.NONE);
   private long confirmedUntil;
-  private Fact<StoreStanding> last;
-  private long answeredNanos;
-  private OptionalLong failingSince = OptionalLong.empty();
-  private Optional<Claimant> claimant = Optional.empty();
-  private List<Member> membersAtRest = List.of();
-  private boolean begun;
+  private OptionalLong startedNanos = OptionalLong.empty();
+
+  /** Whether a takeover overrides the store, until the cluster serves. */
   private boolean ordered;
+
+  /** The takeover that this node has received itself. The other members repeat it once. */
+  private String ownTakeover = "";
+
+  private String repeatedTakeover = "";
   private boolean saving;
-  private Optional<Content> saved = Optional.empty();
-  private long savedNanos;
-  private long stampedNanos;
+  private boolean answered;
+  private Content saved = Content.NONE;
 
   OwnerPoller(EngineParts parts, Runnable onNews) {
     this.parts = parts.owner();
     this.scheduler = parts.scheduler();
     this.onNews = onNews;
-    this.turns = new FactPoller<StoreStanding>(scheduler, SOURCE, onNews).lasting();
+    this.turns = new OwnerTurns(this.parts, scheduler, onNews);
     forget();
   }
 
   /** Takes what the last run has left. */
   void begin(Content content, Duration confirmedFor) {
-    known = content;
-    saved = Optional.of(content);
+    known = OwnerKnowledge.of(content);
+    saved = content;
     confirmedUntil = scheduler.nanos() + confirmedFor.toNanos();
   }
 
   private void forget() {
-    answeredNanos = scheduler.nanos();
-    confirmedUntil = answeredNanos;
-    last = new Fact.Unknown<>(BackupState.STILL_READ, SOURCE, answeredNanos, true);
-    turns.reset(last);
-    failingSince = OptionalLong.empty();
-    claimant = Optional.empty();
-    begun = false;
-    ordered = false;
+    confirmedUntil = scheduler.nanos();
+    turns.forget();
+    endTakeover();
   }
 
-  /** Returns whose the store is for a node with this data. */
+  private void endTakeover() {
+    ordered = false;
+    ownTakeover = "";
+  }
+
+  /** Returns who owns the store, for a node with this data. */
   Fact<StoreStanding> standing(EngineConfig config, NodeState state, Fact<DataDescriptor> data) {
-    String store =
-        config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
-    long cluster = cluster(state, data);
-    if (!store.equals(known.store()) || cluster != known.cluster()) {
-      known = new Content(store, cluster, 0, 0, "");
-      forget();
-    }
-    if (store.isEmpty()) {
+    follow(config, cluster(state, data));
+    if (config.backupUrl().isEmpty()) {
       return SuccessorSigns.NONE.store();
     }
     takeAnswer();
     long now = scheduler.nanos();
-    if (ordered || !known.replacedBy().isEmpty()) {
+    if (ordered || known.isReplaced()) {
+      StoreStanding settled =
+          StoreStanding.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.saved().replacedBy())
+              .afterAsking();
       return new Fact.Known<>(
-          StoreStanding.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.replacedBy())
-              .afterAsking(),
-          SOURCE,
+          known.saved().stopped() ? settled.with(Finding.OUTDATED) : settled,
+          OwnerTurns.SOURCE,
           now);
     }
-    if (last.isPending() && now < confirmedUntil) {
+    if (turns.last().isPending() && now < confirmedUntil) {
       return SuccessorSigns.NONE.store();
     }
-    boolean owned = cluster == 0 && is(Verdict.TAKEN);
-    return isSilent() && !owned
-        ? new Fact.Unknown<>(
-            failingSince.isPresent() ? turns.fact().problem() : "it does not answer", SOURCE, now)
-        : last;
+    return known.saved().cluster() == 0 && turns.is(Verdict.TAKEN) ? turns.last() : turns.current();
   }
 
   /** Nodes that restore in place answer for their cluster until they have the data of the next. */
@@ -115,139 +98,176 @@ final class OwnerPoller {
     return data.value()
         .filter(d -> d.state() != DataDescriptor.State.UNKNOWN)
         .map(d -> d.isIntact() ? d.clusterId() : state.rewind().map(Rewind::clusterId).orElse(0L))
-        .orElse(known.cluster());
+        .orElse(known.saved().cluster());
   }
 
-  private void takeAnswer() {
-    Fact<StoreStanding> fact = turns.fact();
-    if (fact.value().isEmpty()) {
-      failingSince =
-          fact.isPending() ? failingSince : OptionalLong.of(failingSince.orElse(fact.atNanos()));
-    } else if (last.isPending() || fact.atNanos() != last.atNanos()) {
-      boolean asked = last.value().filter(StoreStanding::asked).isPresent();
-      last =
-          asked ? new Fact.Known<>(fact.value().get().afterAsking(), SOURCE, fact.atNanos()) : fact;
-      answeredNanos = scheduler.nanos();
-      failingSince = OptionalLong.empty();
-      if (is(Verdict.OWNER) || (is(Verdict.TAKEN) && known.cluster() != 0 && !ordered)) {
-        remember(known.servedMillis(), is(Verdict.OWNER) ? "" : fact.value().get().owner());
-      }
+  /**
+   * Starts over with another store or other data. A clone that restores in place is still a clone.
+   */
+  private void follow(EngineConfig config, long cluster) {
+    String store =
+        config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
+    Content before = known.saved();
+    if (!store.equals(before.store()) || cluster != before.cluster()) {
+      boolean inPlace = store.equals(before.store()) && cluster != 0 && before.cluster() != 0;
+      known = OwnerKnowledge.of(Content.of(store, cluster, inPlace ? before.home() : ""));
+      forget();
+    }
+    if (!store.isEmpty() && known.saved().home().isEmpty()) {
+      known = OwnerKnowledge.of(known.saved().servedAt(parts.home(config.peerUrl()), Set.of()));
     }
   }
 
-  private boolean is(Verdict verdict) {
-    return last.value().filter(s -> s.verdict() == verdict).isPresent();
+  private void takeAnswer() {
+    boolean owned = turns.is(Verdict.OWNER);
+    Optional<StoreStanding> answer = turns.takeAnswer();
+    if (owned && turns.is(Verdict.TAKEN)) {
+      endTakeover();
+    }
+    answered |= answer.isPresent();
+    if (answer.isPresent() && !ordered) {
+      known = known.after(answer.get());
+    }
   }
 
-  private boolean isSilent() {
-    long now = scheduler.nanos();
-    return now - answeredNanos > (begun ? HANGING : UNASKED).toNanos()
-        || now - failingSince.orElse(now) > FAILING.toNanos();
+  /** The clusters beside whose nodes this one has served as the owner. */
+  Set<Long> outranked() {
+    return known.saved().outranked();
   }
 
-  private void remember(long servedMillis, String replacedBy) {
-    boolean startsUnasked = last.isPending() && known.servedMillis() == 0 && servedMillis != 0;
-    long started =
-        startsUnasked
-            ? scheduler.wallClock().toEpochMilli()
-            : is(Verdict.OWNER) ? 0 : known.startedMillis();
-    known = new Content(known.store(), known.cluster(), servedMillis, started, replacedBy);
+  /** What this node tells its peers. */
+  OwnerInfo announcement(EngineConfig config) {
+    return new OwnerInfo(
+        parts.address(config.peerUrl()),
+        parts.fingerprint(),
+        known.state(turns.current().value()),
+        known.saved().replacedBy(),
+        ownTakeover);
   }
 
-  /** Takes a turn if one is due, or if this node has something new to say. */
+  /** Notes what a round has shown, and takes a turn if one is due. */
   void poll(EngineConfig config, EngineState at) {
-    if (known.cluster() == 0 && at.seen().cluster().value().isPresent()) {
+    if (known.saved().cluster() == 0 && at.seen().cluster().value().isPresent()) {
       forget();
-    } else if (!known.store().isEmpty()) {
-      if (Claimants.quorum(at.seen(), known.cluster()).isPresent()) {
-        ordered = false;
-        remember(servedMillis(), "");
-      }
-      takeTurn(config, at);
+    } else if (!known.saved().store().isEmpty()) {
+      MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
+      noteStart(at, nodes);
+      noteMembers(config, nodes);
+      turns.poll(new Claimants(config, at, parts, nodes), known);
+      repeatTakeover(nodes);
     }
     save();
   }
 
   /**
-   * A node that is still at rest is described only when its turn is due, because that costs time.
+   * A machine that boots without its uplink often sets its clock later, so the time of the start
+   * follows the monotonic clock.
    */
-  private void takeTurn(EngineConfig config, EngineState at) {
-    boolean awaited = !isSilent() && (last.isPending() || is(Verdict.ASKING));
-    Duration interval = awaited ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;
-    List<Member> members =
-        at.seen()
-            .cluster()
-            .value()
-            .filter(any -> at.isAtRest())
-            .map(ClusterReading::members)
-            .orElse(List.of());
-    if (!members.isEmpty() && members.equals(membersAtRest) && !turns.isDue(interval)) {
-      return;
-    }
-    membersAtRest = members;
-    Claimant now = new Claimants(config, at, parts).of(known);
-    if (claimant.filter(before -> before.with(now.past()).equals(now)).isEmpty()) {
-      turns.refresh();
-    }
-    claimant = Optional.of(now);
-    Optional<StoreOwnership> service = parts.service().get();
-    if (service.isPresent()) {
-      answeredNanos = begun ? answeredNanos : scheduler.nanos();
-      begun = true;
-      turns.poll(interval, () -> service.get().turn(now));
+  private void noteStart(EngineState at, MemberNodes nodes) {
+    boolean starts =
+        !startedNanos.equals(OptionalLong.of(at.atNanos())) && known.startsUnchecked(at, nodes);
+    if (starts) {
+      startedNanos = OptionalLong.of(at.atNanos());
+      known =
+          known.startedAt(
+              at.seen().wallMillis(), at.seen().peers().signs().store().value().isPresent());
+    } else if (known.isUnchecked() && startedNanos.isPresent()) {
+      long millis =
+          scheduler
+              .wallClock()
+              .minusNanos(scheduler.nanos() - startedNanos.getAsLong())
+              .toEpochMilli();
+      if (Math.abs(millis - known.saved().startedMillis()) > CLOCK_STEP_MILLIS) {
+        known = known.startedAt(millis, known.unlisted());
+      }
     }
   }
 
-  /** A cluster that has served beside another one goes on doing so after a restart. */
-  private long servedMillis() {
-    long before = known.servedMillis();
-    if (isSilent()) {
-      if (before == Long.MAX_VALUE
-          || (before != 0 && scheduler.nanos() - savedNanos < StoreOwnership.INTERVAL.toNanos())) {
-        return before;
-      }
-      return Math.max(
-          before + 1, scheduler.wallClock().plus(StoreOwnership.INTERVAL).toEpochMilli());
+  private void noteMembers(EngineConfig config, MemberNodes nodes) {
+    Optional<StoreStanding> standing = turns.current().value();
+    if (!ordered) {
+      known = known.among(nodes, standing);
     }
-    return last.value()
-        .map(s -> s.rival().isEmpty() && !is(Verdict.ASKING) ? 0 : Long.MAX_VALUE)
-        .orElse(before);
+    if (nodes.quorum().isPresent()) {
+      endTakeover();
+      if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+        known = known.servingAt(parts.home(config.peerUrl()), nodes);
+      }
+    }
+  }
+
+  /** Each member may have a directory of its own, or no access to the store. */
+  private void repeatTakeover(MemberNodes nodes) {
+    if (known.isReplaced() || turns.is(Verdict.ASKING)) {
+      nodes
+          .told(OwnerInfo::takeover)
+          .filter(id -> !id.equals(repeatedTakeover))
+          .ifPresent(
+              id -> {
+                repeatedTakeover = id;
+                order(() -> {});
+              });
+    }
   }
 
   private void save() {
-    boolean news = last.value().isPresent() && stampedNanos != answeredNanos;
-    if (saving || (!news && saved.equals(Optional.of(known)))) {
+    if (saving || (!answered && saved.equals(known.saved()))) {
       return;
     }
-    Content content = known;
+    Content content = known.saved();
     boolean confirmed =
-        news
-            && content.replacedBy().isEmpty()
-            && (is(Verdict.OWNER) || is(Verdict.VACANT) || is(Verdict.APART));
+        answered
+            && !known.isReplaced()
+            && !known.isUnchecked()
+            && turns.last().value().filter(OwnerPoller::allowsStart).isPresent();
     scheduler.callBrief(
-        SOURCE,
+        OwnerTurns.SOURCE,
         () -> {
           parts.memory().save(content, confirmed);
           return content;
         },
         result -> saving = false);
     saving = true;
-    savedNanos = scheduler.nanos();
-    saved = Optional.of(content);
-    stampedNanos = answeredNanos;
+    saved = content;
+    answered = false;
   }
 
-  /** Takes the store by an order. If the store fails, the order counts for this node alone. */
-  void takeOver(CompletableFuture<Void> done) {
-    Optional<Claimant> me = claimant.map(c -> c.with(Claimant.Intent.ORDER));
-    scheduler.call(
-        SOURCE,
-        () -> parts.service().get().orElseThrow().turn(me.orElseThrow()),
+  private static boolean allowsStart(StoreStanding standing) {
+    return OwnerKnowledge.isOwner(standing)
+        || standing.verdict() == Verdict.VACANT
+        || standing.verdict() == Verdict.APART;
+  }
+
+  /** Takes the store by a command, which counts even if the store fails. */
+  void takeOver(EngineConfig config, CompletableFuture<Void> done) {
+    order(
+        () -> {
+          ownTakeover = config.instance() + "-" + scheduler.nanos();
+          done.complete(null);
+        });
+  }
+
+  private void order(Runnable then) {
+    turns.once(
+        Claimant.Intent.ORDER,
         result -> {
           ordered = true;
-          remember(known.servedMillis(), "");
-          done.complete(null);
+          known = known.cleared();
+          then.run();
           onNews.run();
+        });
+  }
+
+  /** Takes one turn with {@link Claimant.Intent#PROBE}. */
+  void probe(CompletableFuture<StoreStanding> done) {
+    turns.once(
+        Claimant.Intent.PROBE,
+        result -> {
+          if (result.ok()) {
+            done.complete(result.value());
+          } else {
+            done.completeExceptionally(result.failure());
+          }
         });
   }
 }

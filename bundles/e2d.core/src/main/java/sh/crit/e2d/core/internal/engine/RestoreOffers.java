@@ -131,7 +131,8 @@ public final class RestoreOffers {
             was.letGoBy(),
             was.backup(),
             was.vitals(),
-            was.machine()),
+            was.machine(),
+            was.owner()),
         peer.heardNanos());
   }
 }

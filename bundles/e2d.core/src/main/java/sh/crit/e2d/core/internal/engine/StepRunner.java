@@ -34,6 +34,7 @@ final class StepRunner {
     new RecoverySteps(parts).addTo(table);
     new InPlaceRestoreSteps(parts).addTo(table);
     new HealingSteps(parts).addTo(table);
+    new ReplacedStop(parts).addTo(table);
     table.requireComplete();
   }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.StoreStanding;
@@ -37,11 +38,11 @@ final class SuccessorPoller {
     this.onNews = onNews;
   }
 
-  SuccessorSigns signs(Fact<StoreStanding> store) {
+  SuccessorSigns signs(Fact<StoreStanding> store, Set<Long> outranked) {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
-    return new SuccessorSigns(found, store, since.orElse(parts.scheduler().nanos()));
+    return new SuccessorSigns(found, store, since.orElse(parts.scheduler().nanos()), outranked);
   }
 
   /** Asks the addresses that are due, if the decision depends on them. */

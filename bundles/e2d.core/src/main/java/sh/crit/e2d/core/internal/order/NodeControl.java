@@ -19,11 +19,13 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
 import sh.crit.e2d.core.internal.engine.Engine;
@@ -288,6 +290,27 @@ final class NodeControl {
 
   void takeStore() throws E2dException {
     await(engine.takeStore());
+  }
+
+  /** Whether the node refuses to start or to restore because another cluster owns its store. */
+  boolean waitsForOwner() {
+    return engine
+        .snapshot()
+        .filter(at -> at.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
+        .isPresent();
+  }
+
+  /** Waits for {@link Engine#probeQuorum}. */
+  StoreStanding probeQuorum(Duration timeout) throws E2dException {
+    CompletableFuture<StoreStanding> asked = engine.probeQuorum();
+    CompletableFuture<Void> done = asked.thenRun(() -> {});
+    long begin = nanos();
+    while (!endsSoon(done)) {
+      if (isOver(begin, timeout)) {
+        throw new E2dException(ErrorCode.UNREACHABLE, "order", "", "the store does not answer");
+      }
+    }
+    return asked.join();
   }
 
   private void awaitEnd(CompletableFuture<Void> done, Runnable meanwhile) throws E2dException {

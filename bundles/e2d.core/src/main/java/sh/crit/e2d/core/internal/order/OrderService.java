@@ -27,6 +27,7 @@ public final class OrderService {
   private final MemberOrders members;
   private final EtcdOrders etcd;
   private final RecoverOrder recovery;
+  private final QuorumQuestion quorum;
   private final ForgetOrder forget;
   private final StoreOrder store;
   private final RestoreOrder restore;
@@ -81,6 +82,7 @@ public final class OrderService {
     this.space = new SpaceMaintenance(parts, control, defragmentation);
     this.corruption = new CorruptionAlarm(control, engine);
     this.recovery = new RecoverOrder(parts, control);
+    this.quorum = new QuorumQuestion(control);
     this.store = new StoreOrder(control);
     this.forget = new ForgetOrder(control);
     this.restore = new RestoreOrder(parts, control);
@@ -155,8 +157,21 @@ public final class OrderService {
 
   /** Like {@link sh.crit.e2d.api.service.Appliance#order}. */
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
-    PreparedOrder prepared = prepare(order, progress);
+    PreparedOrder prepared =
+        order.kind() == Order.Kind.RECOVER
+            ? afterAsking(order, progress)
+            : prepare(order, progress);
     return confirmations.decide(order, prepared, () -> carriedOut(order, prepared, progress));
+  }
+
+  /** The question takes half a minute, so the plan is checked before and after it. */
+  private PreparedOrder afterAsking(Order order, Consumer<String> progress) throws E2dException {
+    prepare(order, progress);
+    String answer = quorum.ask(progress);
+    PreparedOrder plan = prepare(order, progress);
+    List<String> effects = new ArrayList<>(plan.effects());
+    effects.add(answer);
+    return new PreparedOrder(plan.basis(), effects, plan.action(), plan.grave());
   }
 
   /** Like {@link sh.crit.e2d.api.service.Appliance#pastOrders}. */

@@ -92,9 +92,19 @@ final class PreOrderBackup {
           e.subject(),
           "refused: the backup before this command failed: "
               + e.getMessage()
-              + "; nothing was changed. Use --without-backup to continue without one",
+              + "; nothing was changed. "
+              + advice(order, e),
           e);
     }
+  }
+
+  /**
+   * The store refuses a backup that is behind it, which a majority that still serves would cause.
+   */
+  private static String advice(Order order, E2dException failure) {
+    return order.kind() == Order.Kind.RECOVER && failure.code() == ErrorCode.PRECONDITION_FAILED
+        ? "The other members may still serve. Only when you have made sure that they are down, continue with --without-backup"
+        : "Use --without-backup to continue without one";
   }
 
   private long revision() throws E2dException {

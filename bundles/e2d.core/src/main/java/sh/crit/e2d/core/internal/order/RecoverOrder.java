@@ -11,6 +11,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
@@ -44,6 +45,17 @@ final class RecoverOrder {
               + " e2d resume first");
     }
     DataDescriptor own = usableData(seen);
+    Optional<StoreStanding> taken =
+        seen.peers()
+            .signs()
+            .store()
+            .value()
+            .filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN);
+    if (taken.isPresent() && !seen.etcd().running()) {
+      throw NodeControl.refused(
+          taken.get().owner()
+              + " has replaced this cluster; to keep the old data, run e2d takeover first");
+    }
     requireBest(seen, own);
     List<String> effects = effects(seen, own);
     return new PreparedOrder(

@@ -17,7 +17,10 @@ record StoreOrder(NodeControl control) {
     return control
         .lastSeen()
         .filter(
-            seen -> !seen.etcd().running() && seen.cluster().value().isEmpty() && isHeldUp(seen))
+            seen ->
+                !seen.etcd().running()
+                    && seen.cluster().value().isEmpty()
+                    && (isHeldUp(seen) || control.waitsForOwner()))
         .map(this::plan);
   }
 
@@ -37,7 +40,13 @@ record StoreOrder(NodeControl control) {
 
   private PreparedOrder plan(Observation seen) {
     String owner =
-        seen.peers().signs().store().value().map(StoreStanding::owner).orElse("its present owner");
+        seen.peers()
+            .signs()
+            .store()
+            .value()
+            .map(StoreStanding::owner)
+            .filter(name -> !name.isEmpty())
+            .orElse("its present owner");
     List<String> effects =
         List.of(
             control.config().backupUrl() + " is taken from " + owner,
@@ -59,7 +68,9 @@ record StoreOrder(NodeControl control) {
         () -> {
           control.takeStore();
           return List.of(
-              "this node goes on, and the others follow within 10 s; if the store takes no writes, repeat the order on each of them");
+              control.lacksData()
+                  ? "this node goes on, and the others follow within 10 s; if the store takes no writes, repeat the order on each of them"
+                  : "this node goes on, and the others follow within 10 s");
         },
         true);
   }

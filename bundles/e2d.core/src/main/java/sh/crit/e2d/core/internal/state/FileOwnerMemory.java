@@ -7,7 +7,10 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -15,20 +18,30 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.spi.owner.OwnerStamp;
 
-/** Keeps the memory in a file of five lines, which exists only while a store is configured. */
+/**
+ * Keeps the memory in a file with one value per line, which exists only while a store is
+ * configured. 1.0.0 reads and writes only the first five lines.
+ */
 public record FileOwnerMemory(NodeFiles files, InstantSource clock) implements OwnerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(FileOwnerMemory.class);
 
   @Override
   public OwnerMemory.Content load() {
     try {
-      List<String> lines = Files.readAllLines(files.storeOwner());
+      List<String> lines = new ArrayList<>(Files.readAllLines(files.storeOwner()));
+      lines.addAll(List.of("", "", ""));
       return new OwnerMemory.Content(
           lines.get(0),
           HexId.parse(lines.get(1)),
           Long.parseLong(lines.get(2)),
           Long.parseLong(lines.get(3)),
-          lines.get(4));
+          lines.get(4),
+          Boolean.parseBoolean(lines.get(5)),
+          lines.get(6),
+          Stream.of(lines.get(7).split(",", -1))
+              .filter(id -> !id.isEmpty())
+              .map(HexId::parse)
+              .collect(Collectors.toUnmodifiableSet()));
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
       LOG.trace("nothing is known of the store's owner", e);
       return OwnerMemory.Content.NONE;
@@ -57,6 +70,9 @@ public record FileOwnerMemory(NodeFiles files, InstantSource clock) implements O
                   Long.toString(content.servedMillis()),
                   Long.toString(content.startedMillis()),
                   content.replacedBy(),
+                  Boolean.toString(content.stopped()),
+                  content.home(),
+                  content.outranked().stream().map(HexId::format).collect(Collectors.joining(",")),
                   ""));
         }
         Files.setLastModifiedTime(file, FileTime.from(confirmed ? clock.instant() : Instant.EPOCH));

@@ -1,6 +1,7 @@
 package sh.crit.e2d.core.internal.state;
 
 import java.time.Duration;
+import java.util.Set;
 
 /** What a node must know of its store's owner before it can read the store. Calls block. */
 public interface OwnerMemory {
@@ -11,11 +12,50 @@ public interface OwnerMemory {
    * @param cluster that of this node's data
    * @param servedMillis see {@link sh.crit.e2d.spi.owner.Claimant.Past}
    * @param startedMillis likewise
-   * @param replacedBy the owner whose answer keeps this data from starting until an order; or empty
+   * @param replacedBy the owner that keeps this data from starting until a command; or empty
+   * @param stopped whether a majority of the voters has found that the cluster must stop
+   * @param home the address and fingerprint with which this data last owned the store; or empty
+   * @param outranked the clusters beside whose nodes this one has served as the owner
    */
   record Content(
-      String store, long cluster, long servedMillis, long startedMillis, String replacedBy) {
-    public static final Content NONE = new Content("", 0, 0, 0, "");
+      String store,
+      long cluster,
+      long servedMillis,
+      long startedMillis,
+      String replacedBy,
+      boolean stopped,
+      String home,
+      Set<Long> outranked) {
+    public static final Content NONE = of("", 0, "");
+
+    /** For data of which nothing else is known. */
+    public static Content of(String store, long cluster, String home) {
+      return new Content(store, cluster, 0, 0, "", false, home, Set.of());
+    }
+
+    /** Whether the cluster was replaced while it served. */
+    public boolean hasServedThrough() {
+      return servedMillis == Long.MAX_VALUE;
+    }
+
+    public Content withTimes(long served, long started) {
+      return new Content(store, cluster, served, started, replacedBy, stopped, home, outranked);
+    }
+
+    public Content withSuccessor(String successor, boolean stops) {
+      return new Content(
+          store, cluster, servedMillis, startedMillis, successor, stops, home, outranked);
+    }
+
+    public Content servedAt(String here, Set<Long> beside) {
+      return new Content(
+          store, cluster, servedMillis, startedMillis, replacedBy, stopped, here, beside);
+    }
+
+    /** Without anything that speaks against the cluster. */
+    public Content cleared() {
+      return withTimes(0, 0).withSuccessor("", false);
+    }
   }
 
   Content load();

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
@@ -42,7 +43,8 @@ class AnnouncementTest {
             backupUrl,
             minute,
             false);
-    return Announcement.of(config, state, seen, Optional.empty(), false, 0);
+    OwnerInfo owner = new OwnerInfo("", "", OwnerInfo.State.NONE, "", "");
+    return Announcement.of(config, state, seen, Optional.empty(), owner, false, 0);
   }
 
   @Test

@@ -1,0 +1,179 @@
+package sh.crit.e2d.core.internal.engine;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.OwnerInfo.State;
+import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.StoreStanding.Finding;
+import sh.crit.e2d.api.model.StoreStanding.Verdict;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.Claimant.Mark;
+
+/**
+ * What a node knows about a replacement of its cluster, and how each event changes that. All
+ * methods are pure.
+ *
+ * @param saved the part that outlasts a restart
+ * @param unlisted whether etcd was started on the owner's record alone
+ * @param outdated whether this node has found that it started after the replacement
+ */
+record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
+  static OwnerKnowledge of(Content saved) {
+    return new OwnerKnowledge(saved, false, false);
+  }
+
+  private OwnerKnowledge with(Content next) {
+    return new OwnerKnowledge(next, unlisted, outdated);
+  }
+
+  /** Whether the record and the listing of backups both name this cluster. */
+  static boolean isOwner(StoreStanding standing) {
+    return standing.verdict() == Verdict.OWNER && standing.finding() != Finding.UNLISTED;
+  }
+
+  boolean isReplaced() {
+    return !saved.replacedBy().isEmpty();
+  }
+
+  boolean isUnchecked() {
+    return saved.startedMillis() != 0;
+  }
+
+  /** After a turn in the store. */
+  OwnerKnowledge after(StoreStanding standing) {
+    if (isOwner(standing)) {
+      return cleared();
+    }
+    if (saved.cluster() == 0 || saved.stopped()) {
+      return this;
+    }
+    if (standing.verdict() == Verdict.VACANT) {
+      return of(saved.withTimes(0, 0));
+    }
+    if (standing.verdict() == Verdict.TAKEN && !isReplaced()) {
+      return with(saved.withSuccessor(standing.owner(), false));
+    }
+    return switch (standing.finding()) {
+      case SERVED_THROUGH -> of(saved.withTimes(Long.MAX_VALUE, 0));
+      case OUTDATED -> new OwnerKnowledge(saved, unlisted, isUnchecked());
+      case COPY -> cleared();
+      case NONE, UNLISTED -> this;
+    };
+  }
+
+  /** After the store or the operator has confirmed this cluster. */
+  OwnerKnowledge cleared() {
+    return of(saved.cleared());
+  }
+
+  /**
+   * Whether this decision starts etcd with neither a running quorum nor a full answer from the
+   * store.
+   */
+  boolean startsUnchecked(EngineState at, MemberNodes nodes) {
+    return at.decision()
+            .step()
+            .filter(s -> s instanceof Step.StartExisting || s instanceof Step.Recover)
+            .isPresent()
+        && at.seen()
+            .peers()
+            .signs()
+            .store()
+            .value()
+            .filter(s -> s.finding() != Finding.UNLISTED)
+            .isEmpty()
+        && at.seen().cluster().value().isEmpty()
+        && nodes.others().noneMatch(node -> node.status() == NodeStatus.RUNNING)
+        && !saved.hasServedThrough();
+  }
+
+  OwnerKnowledge startedAt(long millis, boolean onRecordAlone) {
+    return new OwnerKnowledge(saved.withTimes(0, Math.max(1, millis)), onRecordAlone, outdated);
+  }
+
+  /**
+   * After hearing the other members. One node's finding never stops a cluster, because that node
+   * may have restarted while the others served.
+   */
+  OwnerKnowledge among(MemberNodes nodes, Optional<StoreStanding> standing) {
+    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+      return this;
+    }
+    if (nodes.isMajority(Set.of(State.OUTDATED), state(standing))) {
+      String successor =
+          standing
+              .map(StoreStanding::owner)
+              .filter(name -> !name.isEmpty())
+              .orElse("another cluster");
+      return saved.stopped()
+          ? this
+          : with(saved.withTimes(0, saved.startedMillis()).withSuccessor(successor, true));
+    }
+    if (saved.stopped()) {
+      // This node may have missed the command with which the others have started again.
+      return nodes.isMajority(Set.of(State.OWNER), State.NONE) ? cleared() : this;
+    }
+    return nodes.quorum().isPresent() ? with(saved.withSuccessor("", false)) : this;
+  }
+
+  /** While the cluster serves as the owner. */
+  OwnerKnowledge servingAt(String home, MemberNodes nodes) {
+    return with(
+        saved.servedAt(
+            home,
+            Stream.concat(saved.outranked().stream(), nodes.strangers())
+                .collect(Collectors.toUnmodifiableSet())));
+  }
+
+  /** What the other members are told, given the store's present answer. */
+  State state(Optional<StoreStanding> standing) {
+    if (outdated || saved.stopped()) {
+      return State.OUTDATED;
+    }
+    if (isUnchecked()) {
+      return State.UNCHECKED;
+    }
+    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+      return State.OWNER;
+    }
+    return standing.filter(s -> s.finding() == Finding.COPY).isPresent() ? State.COPY : State.NONE;
+  }
+
+  /**
+   * What the protocol is told. A node that joined an unchecked majority does not know when that
+   * started, and assumes the worst.
+   */
+  Claimant.Past past(MemberNodes nodes, String home) {
+    Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    if (!saved.home().equals(home)) {
+      marks.add(Mark.MOVED);
+    }
+    if (nodes.isAnyOther(State.COPY)) {
+      marks.add(Mark.COPY);
+    }
+    if (nodes.others().anyMatch(node -> node.owner().isEmpty())) {
+      marks.add(Mark.OLD_MEMBER);
+    }
+    if (unlisted) {
+      marks.add(Mark.UNLISTED);
+    }
+    if (isReplaced()) {
+      marks.add(Mark.REPLACED);
+    }
+    boolean joined =
+        !isUnchecked() && nodes.isMajority(Set.of(State.UNCHECKED, State.OUTDATED), State.NONE);
+    return new Claimant.Past(
+        false,
+        false,
+        "",
+        saved.servedMillis(),
+        joined ? Long.MAX_VALUE : saved.startedMillis(),
+        marks);
+  }
+}
