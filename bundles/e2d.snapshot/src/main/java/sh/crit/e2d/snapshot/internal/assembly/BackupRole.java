@@ -23,7 +23,7 @@ enum BackupRole {
 
     @Override
     HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks) {
-      return new NodeHistory(settings.files(), member);
+      return new NodeHistory(settings.files(), settings.url(), member);
     }
 
     @Override

@@ -73,7 +73,7 @@ final class StoreParts {
         new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
     chains = new Chains(chunks);
     points = new Points(chains, chunks);
-    history = new HistoryTracker(role.witness(settings, member, chunks));
+    history = new HistoryTracker(role.witness(settings, member, chunks), parts.takesTurns());
     Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
     known = KnownStore.of(settings.url(), stores, settings, timing).seenFrom(history::viewpoint);
     source = RestoreSource.of(settings, known);
@@ -81,6 +81,11 @@ final class StoreParts {
     pruner = new Pruner(settings, points, timing);
     fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
+  }
+
+  /** Whether core takes the turns, and so tells on which machines the cluster runs. */
+  boolean hasCore() {
+    return role == BackupRole.NODE && parts.takesTurns();
   }
 
   Recorder.Sources sources(Catalog.Opening store) {

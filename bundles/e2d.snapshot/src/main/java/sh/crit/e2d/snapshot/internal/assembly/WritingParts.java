@@ -17,6 +17,7 @@ import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
 import sh.crit.e2d.snapshot.internal.make.OtherHistory;
 import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.owner.BackupPlacement;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
 import sh.crit.e2d.snapshot.internal.recording.LeaseRounds;
@@ -108,15 +109,19 @@ final class WritingParts {
             settings.deltaInterval(), sources, timing, queue::request, known.status()::recorded);
     made.watchUsers(store.users);
     made.measureBacklogIn(settings.database());
-    made.discardWhile(majority::isContradicted);
-    made.onLoss(known.status()::happened);
+    made.discardWhile(() -> majority.isContradicted() || store.history.isUnknown());
+    made.onLoss(
+        what -> {
+          known.status().happened(what);
+          queue.request(BackupCause.CHANGES_BROKEN);
+        });
     made.onRollback(store.history::reportRollback);
     return made;
   }
 
   /** The changes of a member that differs may be as wrong as its backups. */
   private boolean records() {
-    return duty.leads() && !majority.isContradicted();
+    return duty.leads() && !majority.isContradicted() && !store.history.isUnknown();
   }
 
   /** There is one record for each cluster ID, and it belongs to the history that restores use. */
@@ -124,7 +129,7 @@ final class WritingParts {
     LeaseStore records = new LeaseStore(store.chunks);
     return new LeaseRounds(
         new LeaseRecorder(known::open, records, store.parts.changes(), member, timing),
-        () -> duty.leads() && !store.history.isDiverged(),
+        () -> duty.leads() && !store.history.isDiverged() && !store.history.isUnknown(),
         known.status(),
         timing);
   }
@@ -132,10 +137,19 @@ final class WritingParts {
   private BackupRunner runner(int cores) {
     SnapshotCipher cipher = store.parts.cipher();
     IntSupplier random = store.random::nextInt;
+    BackupPlacement placement = new BackupPlacement(owner, store.hasCore(), timing);
     BackupMaker maker =
         new BackupMaker(
-            settings, owner, majority, store.points, cipher, cores, timing, random, this::begins);
-    FileBackup full = new FileBackup(settings, owner, cipher, cores, timing, random);
+            settings,
+            placement,
+            majority,
+            store.points,
+            cipher,
+            cores,
+            timing,
+            random,
+            this::begins);
+    FileBackup full = new FileBackup(settings, placement, cipher, cores, timing, random);
     Recorder.Sources sources = store.sources(store::openUnreserved);
     RemainsKeeper remains =
         new RemainsKeeper(settings, store.parts.restore(), sources, store.points, majority, full);

@@ -70,7 +70,7 @@ public final class Catalog implements AutoCloseable {
     return names;
   }
 
-  Viewpoint viewpoint() {
+  public Viewpoint viewpoint() {
     return viewpoint.get();
   }
 

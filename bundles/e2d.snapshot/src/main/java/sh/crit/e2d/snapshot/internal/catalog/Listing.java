@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.spi.owner.OwnerRecord;
 import sh.crit.e2d.spi.owner.Party;
@@ -118,7 +119,7 @@ public record Listing(
               Set<Long> ancestors = new LinkedHashSet<>();
               long former = head.timeline().follows();
               while (former != 0 && former != head.clusterId() && ancestors.add(former)) {
-                former = headOf(former).map(e -> e.origin().timeline().follows()).orElse(0L);
+                former = lastOwnedBy(former).map(e -> e.origin().timeline().follows()).orElse(0L);
               }
               return new OwnerRecord.History(
                   head.party(),
@@ -127,19 +128,22 @@ public record Listing(
             });
   }
 
-  /** Returns the newest backup of a cluster that has the ID of that history, but has left it. */
+  /** Returns the last diverged backup with the head's cluster ID that the reader may have made. */
   public Optional<Entry> divergedHead() {
-    return head()
-        .flatMap(
-            head ->
-                entries.stream()
-                    .filter(
-                        e ->
-                            e.sameCluster(head)
-                                && e.origin().timeline().diverged()
-                                && e.origin().timeline().number()
-                                    >= head.origin().timeline().number())
-                    .max(BY_TIMELINE));
+    return head().flatMap(head -> divergedHeadOf(head.origin().clusterId()));
+  }
+
+  private Optional<Entry> divergedHeadOf(long clusterId) {
+    long least = timeline();
+    return of(clusterId)
+        .filter(e -> e.origin().timeline().diverged() && e.origin().timeline().number() >= least)
+        .max(BY_TIMELINE);
+  }
+
+  /** Returns the backups of a cluster, without those that only have the ID of the reader's. */
+  public Stream<Entry> of(long clusterId) {
+    return entries.stream()
+        .filter(e -> e.origin().clusterId() == clusterId && !viewpoint.disowns(e));
   }
 
   /** Returns the last backup that a cluster has made while it owned the store. */
@@ -163,15 +167,14 @@ public record Listing(
             .isPresent();
   }
 
-  /** Returns the newest backup of a cluster, even if no restore uses it. */
+  /** Returns the last backup of a cluster, even if no restore uses it. */
   public Optional<Entry> headOf(long clusterId) {
-    Optional<Entry> head = head().filter(e -> e.origin().clusterId() == clusterId);
-    if (head.isPresent()) {
-      return viewpoint.divergedFrom() != 0 && viewpoint.divergedFrom() == timeline()
-          ? divergedHead()
-          : head;
+    if (viewpoint.diverged() && viewpoint.clusterId() == clusterId) {
+      return divergedHeadOf(clusterId);
     }
-    return entries.stream().filter(e -> e.origin().clusterId() == clusterId).max(BY_TIMELINE);
+    return head()
+        .filter(e -> e.origin().clusterId() == clusterId)
+        .or(() -> of(clusterId).max(BY_TIMELINE));
   }
 
   /** Returns the newest backup of a cluster if it was read back and nothing is wrong with it. */
@@ -230,8 +233,7 @@ public record Listing(
 
   /** The clocks of the nodes may differ, but their log does not. */
   private List<Entry> latestFirst(long clusterId) {
-    return entries.stream()
-        .filter(e -> e.origin().clusterId() == clusterId)
+    return of(clusterId)
         .sorted(
             Comparator.comparingLong((Entry e) -> e.origin().term())
                 .thenComparingLong(e -> e.origin().index())

@@ -25,7 +25,8 @@ public record Origin(
     String etcdVersion,
     String node,
     Timeline timeline,
-    long authVersion) {
+    long authVersion,
+    DivergedSource source) {
   public static final Origin UNKNOWN = new Origin(0, 0, 0, 0, "", "", new Timeline(0, false, 0));
 
   public Origin(
@@ -36,11 +37,12 @@ public record Origin(
       String etcdVersion,
       String node,
       Timeline timeline) {
-    this(clusterId, revision, term, index, etcdVersion, node, timeline, 0);
+    this(clusterId, revision, term, index, etcdVersion, node, timeline, 0, DivergedSource.UNKNOWN);
   }
 
   public Origin withAuth(long version) {
-    return new Origin(clusterId, revision, term, index, etcdVersion, node, timeline, version);
+    return new Origin(
+        clusterId, revision, term, index, etcdVersion, node, timeline, version, source);
   }
 
   /** Whether users or roles may have changed since. Without a version, any that exist may have. */
@@ -59,7 +61,16 @@ public record Origin(
   }
 
   public Origin on(Timeline other) {
-    return new Origin(clusterId, revision, term, index, etcdVersion, node, other, authVersion);
+    return new Origin(
+        clusterId, revision, term, index, etcdVersion, node, other, authVersion, source);
+  }
+
+  /** Names the node, if the backup is diverged. */
+  public Origin madeBy(DivergedSource maker) {
+    return timeline.diverged()
+        ? new Origin(
+            clusterId, revision, term, index, etcdVersion, node, timeline, authVersion, maker)
+        : this;
   }
 
   /** Returns its cluster as the record of the store's owner names it. */

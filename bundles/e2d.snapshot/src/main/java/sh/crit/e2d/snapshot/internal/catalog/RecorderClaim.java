@@ -15,7 +15,7 @@ public record RecorderClaim(Catalog catalog, long clusterId) {
   /** Returns the name of the object. */
   public String name() {
     // A cluster that has left the history of its ID needs a recorder of its own.
-    String suffix = catalog.viewpoint().divergedFrom() == 0 ? "" : "-apart";
+    String suffix = catalog.viewpoint().diverged() ? "-apart" : "";
     return catalog.names().folder() + "recorder-" + HexId.format(clusterId) + suffix + ".txt";
   }
 

@@ -1,6 +1,36 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
-/** Tells a listing which backups with the ID of this node's cluster are that cluster's own. */
-public record Viewpoint(long divergedFrom) {
-  public static final Viewpoint NONE = new Viewpoint(0);
+import java.util.Map;
+
+/**
+ * Tells a listing which backups with the ID of this node's cluster are that cluster's own.
+ *
+ * @param clusterId 0 if it is not known
+ * @param members their fingerprints by address; empty if they are not known
+ * @param diverged whether the cluster has only diverged backups of its own
+ * @param ownsStore whether it may delete other backups than those
+ */
+public record Viewpoint(
+    long clusterId, Map<String, String> members, boolean diverged, boolean ownsStore) {
+  /** For a reader that belongs to no cluster. */
+  public static final Viewpoint NONE = new Viewpoint(0, Map.of(), false, true);
+
+  public Viewpoint withDiverged(boolean other) {
+    return new Viewpoint(clusterId, members, other, ownsStore);
+  }
+
+  /** Whether a backup has this cluster's ID, but belongs to another history. */
+  public boolean disowns(Entry backup) {
+    Origin origin = backup.origin();
+    if (clusterId == 0 || origin.clusterId() != clusterId) {
+      return false;
+    }
+    return origin.timeline().diverged() ? !mayBeMember(origin.source()) : diverged;
+  }
+
+  private boolean mayBeMember(DivergedSource node) {
+    return members.isEmpty()
+        || node.address().isEmpty()
+        || node.fingerprint().equals(members.get(node.address()));
+  }
 }

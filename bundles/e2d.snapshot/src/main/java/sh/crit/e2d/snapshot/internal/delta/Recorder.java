@@ -247,7 +247,6 @@ public final class Recorder {
       storedAfter = "";
       LOG.warn("{}", what);
       loss.accept(what);
-      requests.want(BackupCause.CHANGES_BROKEN);
     }
   }
 

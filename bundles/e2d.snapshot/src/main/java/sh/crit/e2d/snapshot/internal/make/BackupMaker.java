@@ -19,7 +19,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
-import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -27,8 +26,8 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
+import sh.crit.e2d.snapshot.internal.owner.BackupPlacement;
 import sh.crit.e2d.snapshot.internal.owner.HistoryTracker;
-import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
@@ -50,7 +49,7 @@ public final class BackupMaker {
 
   private final BackupSettings settings;
   private final OwnMember member;
-  private final StoreOwner owner;
+  private final BackupPlacement placement;
   private final MajorityCheck majority;
   private final Points points;
   private final BackupWriter writer;
@@ -69,7 +68,7 @@ public final class BackupMaker {
    */
   public BackupMaker(
       BackupSettings settings,
-      StoreOwner owner,
+      BackupPlacement placement,
       MajorityCheck majority,
       Points points,
       SnapshotCipher cipher,
@@ -78,14 +77,14 @@ public final class BackupMaker {
       IntSupplier random,
       LongConsumer begins) {
     this.settings = settings;
-    this.owner = owner;
+    this.placement = placement;
     this.member = majority.member();
     this.majority = majority;
     this.points = points;
     this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
-    this.history = owner.history();
+    this.history = placement.history();
     this.begins = begins;
     this.need = new BackupNeed(settings, member, clock);
     this.clock = clock;
@@ -123,20 +122,23 @@ public final class BackupMaker {
     if (history.isDiverged() && before.divergedHead().isEmpty() && majority.findsDifference()) {
       history.reportDamagedMember();
     }
-    StoreOwner.Side side =
-        owner.side(
+    BackupPlacement.Side side =
+        placement.side(
             catalog, before, member.origin(), cause == BackupCause.REPLACE_NEWER, this::marker);
     // Another node may have begun a timeline while the owner was asked.
-    Listing listing =
-        side == StoreOwner.Side.CONTINUES ? before.seenFrom(Viewpoint.NONE) : catalog.listing();
+    Listing listing = side == BackupPlacement.Side.CONTINUES ? before : catalog.listing();
+    listing =
+        listing.seenFrom(
+            history.viewpoint().withDiverged(history.isDiverged() || history.isUnknown()));
     Made made = carryOut(catalog, listing, new Task(cause, side, source), progress);
     if (made.fresh() && listing.entries().stream().noneMatch(made.entry()::sameTimeline)) {
-      owner.begun(catalog, made.entry().origin(), this::marker);
+      placement.begun(catalog, made.entry().origin(), this::marker);
     }
     return made;
   }
 
-  private record Task(BackupCause cause, StoreOwner.Side side, EtcdCluster.MemberStatus source) {
+  private record Task(
+      BackupCause cause, BackupPlacement.Side side, EtcdCluster.MemberStatus source) {
     boolean replaces() {
       return cause == BackupCause.REPLACE_NEWER;
     }
@@ -170,7 +172,7 @@ public final class BackupMaker {
         fresh
             ? store(
                 catalog,
-                withUsers(catalog, before, now.on(timeline)),
+                withUsers(catalog, before, now.on(timeline).madeBy(history.source())),
                 source.memberId(),
                 own.isEmpty(),
                 progress)
@@ -196,7 +198,9 @@ public final class BackupMaker {
     Optional<Entry> own = before.headOf(now.clusterId());
     boolean jumped =
         own.filter(last -> history.witness().hasJumped(last.origin(), now)).isPresent();
-    if (task.side() == StoreOwner.Side.DIVERGED) {
+    // The recorder may have found a rollback meanwhile.
+    boolean stale = task.side() == BackupPlacement.Side.CONTINUES && before.viewpoint().diverged();
+    if (task.side() == BackupPlacement.Side.DIVERGED || (stale && !ordered)) {
       return NextTimeline.diverged(before, now, rolledBack || jumped);
     }
     Optional<Entry> head = own.filter(last -> own.equals(before.head()) && !jumped);

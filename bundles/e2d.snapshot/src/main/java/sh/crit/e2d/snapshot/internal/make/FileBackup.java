@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
@@ -16,6 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
+import sh.crit.e2d.snapshot.internal.owner.BackupPlacement;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
@@ -29,7 +31,7 @@ public final class FileBackup {
   private static final Logger LOG = LoggerFactory.getLogger(FileBackup.class);
 
   private final BackupSettings settings;
-  private final StoreOwner owner;
+  private final BackupPlacement placement;
   private final BackupWriter writer;
   private final BackupReader reader;
   private final InstantSource clock;
@@ -37,13 +39,13 @@ public final class FileBackup {
 
   public FileBackup(
       BackupSettings settings,
-      StoreOwner owner,
+      BackupPlacement placement,
       SnapshotCipher cipher,
       int cores,
       InstantSource clock,
       IntSupplier random) {
     this.settings = settings;
-    this.owner = owner;
+    this.placement = placement;
     this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.clock = clock;
@@ -67,7 +69,8 @@ public final class FileBackup {
             at.clusterVersion(),
             node,
             Timeline.FIRST,
-            at.authVersion());
+            at.authVersion(),
+            DivergedSource.UNKNOWN);
     Optional<Timeline> held =
         listing
             .headOf(at.clusterId())
@@ -77,7 +80,7 @@ public final class FileBackup {
     Origin origin =
         state.on(held.isPresent() ? held.get() : first(catalog, listing, state, marker));
     UsersNote.beforeBackup(catalog, listing, origin);
-    store(catalog, member, origin);
+    store(catalog, member, origin.madeBy(placement.history().source()));
     try {
       new Publisher(reader, marker, clock)
           .publish(catalog, false, FileBackup::log)
@@ -87,9 +90,14 @@ public final class FileBackup {
     }
   }
 
+  /** See {@link BackupPlacement#identify}. */
+  boolean identify() throws E2dException {
+    return placement.identify();
+  }
+
   private Timeline first(Catalog catalog, Listing listing, Origin state, StoreOwner.Marker marker)
       throws E2dException {
-    return owner.side(catalog, listing, state, false, marker) == StoreOwner.Side.DIVERGED
+    return placement.side(catalog, listing, state, false, marker) == BackupPlacement.Side.DIVERGED
         ? NextTimeline.diverged(listing, state, false)
         : NextTimeline.begin(listing, state, false, marker);
   }

@@ -43,11 +43,15 @@ final class NextTimeline {
    * @param rolledBack whether the cluster does not continue its own last backup either
    */
   static Timeline diverged(Listing listing, Origin now, boolean rolledBack) {
-    long current = listing.timeline();
+
     Optional<Timeline> own = listing.headOf(now.clusterId()).map(e -> e.origin().timeline());
+    // Clones have one ID, so only the number keeps their timelines apart.
     long number =
-        Math.max(
-            Math.max(current, Timeline.FIRST.number()), own.map(t -> t.number() + 1).orElse(0L));
+        listing.entries().stream()
+            .map(Entry::origin)
+            .filter(other -> other.clusterId() == now.clusterId() && other.timeline().diverged())
+            .mapToLong(other -> other.timeline().number() + 1)
+            .reduce(Math.max(listing.timeline(), Timeline.FIRST.number()), Math::max);
     return own.filter(t -> t.diverged() && !rolledBack).orElse(new Timeline(number, true, 0));
   }
 }

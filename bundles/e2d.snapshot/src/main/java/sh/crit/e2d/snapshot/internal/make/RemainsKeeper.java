@@ -117,6 +117,9 @@ public record RemainsKeeper(
   private long record(Catalog catalog, MemberRemains member) throws E2dException {
     Applied at = member.applied();
     majority.requireUncontradicted(at.memberId());
+    if (!full.identify()) {
+      throw refusal("this node cannot tell yet whether the stored history is its own");
+    }
     FileRecorder recorder = new FileRecorder(sources, member);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Optional<Chain> found = chain(catalog, at);

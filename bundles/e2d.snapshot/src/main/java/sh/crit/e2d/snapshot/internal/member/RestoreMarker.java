@@ -52,15 +52,16 @@ public record RestoreMarker(String backup, String instead, String time, String c
     }
   }
 
-  /** Tells how the restore is related to the history in a store. */
-  public Claimant.Past past(Listing listing) {
-    boolean fromHere =
-        listing.entries().stream()
-            .filter(e -> !e.origin().timeline().diverged())
-            .anyMatch(
-                e ->
-                    e.id().equals(base()) || (former() != 0 && e.origin().clusterId() == former()));
-    return new Claimant.Past(true, fromHere, Objects.requireNonNullElse(instead, ""), 0, 0);
+  /** Whether the restored backup is of the history in this store. */
+  public boolean isFrom(Listing listing) {
+    return listing.entries().stream()
+        .filter(e -> !e.origin().timeline().diverged())
+        .anyMatch(
+            e -> e.id().equals(base()) || (former() != 0 && e.origin().clusterId() == former()));
+  }
+
+  public Claimant.Past addTo(Claimant.Past past, Listing listing) {
+    return past.withRestore(true, isFrom(listing), Objects.requireNonNullElse(instead, ""));
   }
 
   /**

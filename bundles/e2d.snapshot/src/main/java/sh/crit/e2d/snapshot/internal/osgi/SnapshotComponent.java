@@ -90,7 +90,8 @@ public final class SnapshotComponent {
                 this::leads,
                 this::name,
                 this::source,
-                Disks.SYSTEM),
+                Disks.SYSTEM,
+                context.getProperty("e2d.dataDir") != null),
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());

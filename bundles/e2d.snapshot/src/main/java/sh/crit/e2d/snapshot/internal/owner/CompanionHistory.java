@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -11,14 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -37,7 +31,6 @@ import sh.crit.e2d.spi.owner.Party;
  * reaches its former revision again, so the answer is kept in a file. One thread at a time.
  */
 public final class CompanionHistory implements HistoryWitness {
-  private static final Logger LOG = LoggerFactory.getLogger(CompanionHistory.class);
 
   /** More revisions than a cluster makes between the readings of its index and its revision. */
   static final long UNLOGGED = 500_000;
@@ -45,7 +38,7 @@ public final class CompanionHistory implements HistoryWitness {
   private final Path file;
   private final OwnMember member;
   private final ChunkStore chunks;
-  private Known known;
+  private final SavedRecord<Known> saved;
   private Origin seen = Origin.UNKNOWN;
   private List<Object> comparedAt = List.of();
   private OwnMember.Lineage compared = OwnMember.Lineage.UNKNOWN;
@@ -78,16 +71,11 @@ public final class CompanionHistory implements HistoryWitness {
     this.file = file;
     this.chunks = chunks;
     this.member = member;
-    this.known = load(file);
+    this.saved = new SavedRecord<>(file, Known.class, Known.NONE);
   }
 
-  private static Known load(Path file) {
-    try {
-      return Objects.requireNonNull(Gsons.COMPACT.fromJson(Files.readString(file), Known.class));
-    } catch (IOException | RuntimeException e) {
-      LOG.trace("it is not known which history the cluster has continued", e);
-      return Known.NONE;
-    }
+  private Known known() {
+    return saved.get();
   }
 
   private static String timeline(Entry backup) {
@@ -117,23 +105,24 @@ public final class CompanionHistory implements HistoryWitness {
     String id = HexId.format(seen.clusterId());
     Optional<Entry> head = listing.lastOwnedBy(seen.clusterId());
     if (head.isEmpty()) {
-      save(
+      saved.set(
           new Known(
               id,
-              known.continued(),
-              known.left(),
-              known.leftAt(),
-              known.leftTerm(),
-              known.members()));
+              known().continued(),
+              known().left(),
+              known().leftAt(),
+              known().leftTerm(),
+              known().members()));
     } else if (decided instanceof HistoryRelation.Diverged) {
       note(head.get(), seen);
     } else if (!(decided instanceof HistoryRelation.Unknown)) {
       // A wiped founder may be read for a moment before the changes show that it has gone back.
       Set<Long> now = members();
-      Set<Long> members = known.members().containsAll(now) ? known.members() : now;
-      save(new Known(id, timeline(head.get()), "", 0, 0, members));
+      Set<Long> members = known().members().containsAll(now) ? known().members() : now;
+      saved.set(new Known(id, timeline(head.get()), "", 0, 0, members));
     }
-    return seen.party().leaving(decided.divergedFrom());
+    return seen.party()
+        .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
   }
 
   @Override
@@ -145,8 +134,7 @@ public final class CompanionHistory implements HistoryWitness {
         listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
             ? me.party().leaving(listing.timeline())
             : me.party();
-    return new Claimant(
-        party, me.role(), me.intent(), me.place(), new Claimant.Past(exported, exported, "", 0, 0));
+    return me.with(party).with(me.past().withRestore(exported, exported, ""));
   }
 
   @Override
@@ -160,19 +148,19 @@ public final class CompanionHistory implements HistoryWitness {
   }
 
   private boolean hasDivergedFrom(Entry head) {
-    return known.left().equals(timeline(head));
+    return known().left().equals(timeline(head));
   }
 
   private void note(Entry head, Origin now) throws E2dException {
     boolean again = hasDivergedFrom(head);
     if (head.origin().clusterId() == now.clusterId()
-        && (!again || known.leftAt() < head.origin().revision())) {
-      Set<Long> missing = new HashSet<>(known.members());
+        && (!again || known().leftAt() < head.origin().revision())) {
+      Set<Long> missing = new HashSet<>(known().members());
       missing.removeAll(again ? Set.<Long>of() : members());
-      save(
+      saved.set(
           new Known(
               HexId.format(now.clusterId()),
-              known.continued(),
+              known().continued(),
               timeline(head),
               now.revision(),
               now.term(),
@@ -185,16 +173,16 @@ public final class CompanionHistory implements HistoryWitness {
       return Set.of(Evidence.CONTRADICTS_STORE);
     }
     if (hasDivergedFrom(head)) {
-      boolean leap = compared == OwnMember.Lineage.SAME || now.term() != known.leftTerm();
-      boolean remounted = leap && head.origin().revision() > known.leftAt();
-      boolean rejoined = !Collections.disjoint(known.members(), members());
+      boolean leap = compared == OwnMember.Lineage.SAME || now.term() != known().leftTerm();
+      boolean remounted = leap && head.origin().revision() > known().leftAt();
+      boolean rejoined = !Collections.disjoint(known().members(), members());
       return remounted || rejoined
           ? Set.of(Evidence.CONTRADICTED_BEFORE, Evidence.DATA_REPLACED)
           : Set.of(Evidence.CONTRADICTED_BEFORE);
     }
     return listing
         .divergedHead()
-        .filter(e -> head.sameCluster(e) && !known.continued().equals(timeline(head)))
+        .filter(e -> head.sameCluster(e) && !known().continued().equals(timeline(head)))
         .map(Entry::origin)
         .filter(last -> last.revision() > head.origin().revision() && goesOn(last, now))
         .map(any -> Set.of(Evidence.OWN_DIVERGED_BACKUP))
@@ -213,7 +201,7 @@ public final class CompanionHistory implements HistoryWitness {
 
   /** A hash holds up etcd's writes, and other data comes only with another term or member. */
   private OwnMember.Lineage lineage(Entry head, Origin now) throws E2dException {
-    List<Object> at = List.of(timeline(head), now.term(), member.endpoint(), known.left());
+    List<Object> at = List.of(timeline(head), now.term(), member.endpoint(), known().left());
     if (!at.equals(comparedAt)) {
       compared = member.lineage(head, now.etcdVersion());
       comparedAt = at;
@@ -234,7 +222,7 @@ public final class CompanionHistory implements HistoryWitness {
   private Optional<String> findStranger(Listing listing, Optional<Origin> running)
       throws E2dException {
     Optional<Entry> head = listing.head();
-    if (head.isEmpty() || known.continued().equals(timeline(head.get()))) {
+    if (head.isEmpty() || known().continued().equals(timeline(head.get()))) {
       return Optional.empty();
     }
     if (running.isPresent()) {
@@ -243,7 +231,7 @@ public final class CompanionHistory implements HistoryWitness {
               && !HistoryRule.isRolledBack(compare(listing, head.get(), running.get()));
       return own ? Optional.empty() : Optional.of(HexId.format(running.get().clusterId()));
     }
-    if (known.cluster().isEmpty()) {
+    if (known().cluster().isEmpty()) {
       // Any cluster that has been backed up beside the owner may be the one that is meant.
       return listing.entries().stream()
           .filter(any -> Files.exists(file))
@@ -255,7 +243,7 @@ public final class CompanionHistory implements HistoryWitness {
           .map(e -> HexId.format(e.origin().clusterId()))
           .findFirst();
     }
-    return Optional.of(known.cluster())
+    return Optional.of(known().cluster())
         .filter(
             id ->
                 !id.equals(HexId.format(head.get().origin().clusterId()))
@@ -265,18 +253,6 @@ public final class CompanionHistory implements HistoryWitness {
   /** Whether a command stands for a configuration with which no companion has run here. */
   @Override
   public boolean isUnidentified() {
-    return load(file).cluster().isEmpty() && Files.exists(file);
-  }
-
-  private void save(Known next) {
-    try {
-      if (!next.equals(known)) {
-        known = next;
-        DurableFile.replace(file, Gsons.COMPACT.toJson(next) + "\n");
-      }
-    } catch (IOException e) {
-      LOG.warn(
-          "the cluster's place in its history cannot be saved: {}", FileErrors.fileAndReason(e));
-    }
+    return known().cluster().isEmpty() && Files.exists(file);
   }
 }

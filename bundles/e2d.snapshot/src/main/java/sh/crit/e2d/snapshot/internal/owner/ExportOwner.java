@@ -26,7 +26,11 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
     }
     Entry head = listing.head().orElseThrow();
     Optional<Entry> diverged =
-        listing.seenFrom(new Viewpoint(listing.timeline())).headOf(HexId.parse(own.get()));
+        listing
+            .seenFrom(
+                new Viewpoint(
+                    head.origin().clusterId(), catalog.viewpoint().members(), true, false))
+            .headOf(HexId.parse(own.get()));
     throw new E2dException(
         ErrorCode.PRECONDITION_FAILED,
         "snapshot.export",
@@ -39,7 +43,7 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
                     ? "which was restored from this one's data, perhaps for a rehearsal"
                     : "whose data restores use",
                 own.get().equals(head.origin().party().cluster())
-                    ? "an etcd with that ID that has lost its data or gone back"
+                    ? "an etcd with that ID that is a clone, or has lost its data or gone back"
                     : "cluster " + own.get(),
                 diverged.isEmpty()
                     ? ""

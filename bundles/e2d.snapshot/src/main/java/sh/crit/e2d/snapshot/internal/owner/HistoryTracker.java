@@ -2,68 +2,135 @@ package sh.crit.e2d.snapshot.internal.owner;
 
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
+import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
+import sh.crit.e2d.spi.owner.Claimant;
 import sh.crit.e2d.spi.owner.Party;
 
-/** The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence. */
+/**
+ * The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence. Its
+ * monitor is never held during a call to the store or to etcd.
+ */
 public final class HistoryTracker {
   private final HistoryWitness witness;
-  private final AtomicReference<HistoryRelation> relation =
-      new AtomicReference<>(new HistoryRelation.Unknown());
 
-  public HistoryTracker(HistoryWitness witness) {
+  private Identity identity;
+  private Head head = Head.SAME_ID;
+  private Set<Evidence> evidence = Set.of();
+  private long timeline;
+  private long clusterId;
+  private Claimant.Place place = Claimant.Place.UNKNOWN;
+  private boolean claimed;
+
+  /** The timeline of a rollback that the witness has not been told of yet; 0 for none. */
+  private long reported;
+
+  /**
+   * @param takesTurns whether anybody reads the owner's record regularly, as on a running node
+   */
+  public HistoryTracker(HistoryWitness witness, boolean takesTurns) {
     this.witness = witness;
+    Identity unread = takesTurns ? Identity.PENDING : Identity.SETTLED;
+    this.identity = witness.isClone() ? Identity.CLONE : unread;
   }
 
   public HistoryWitness witness() {
     return witness;
   }
 
-  public Viewpoint viewpoint() {
-    return new Viewpoint(relation.get().divergedFrom());
+  synchronized HistoryRelation relation() {
+    boolean contradicts = reported != 0 && reported >= timeline;
+    return HistoryRule.decide(
+        identity, head, contradicts ? Set.of(Evidence.CONTRADICTS_STORE) : evidence);
+  }
+
+  public boolean continues() {
+    return relation() instanceof HistoryRelation.Continues;
   }
 
   public boolean isDiverged() {
-    return relation.get() instanceof HistoryRelation.Diverged;
+    return relation() instanceof HistoryRelation.Diverged;
   }
 
-  /** Reports that the cluster lacks writes of this backup or its changes. Never waits. */
-  public void reportRollback(Entry backup) {
-    Timeline timeline = backup.origin().timeline();
-    if (!timeline.diverged()) {
-      relation.set(
-          HistoryRule.decide(timeline.number(), Head.SAME_ID, Set.of(Evidence.CONTRADICTS_STORE)));
+  public boolean isUnknown() {
+    return relation() instanceof HistoryRelation.Unknown;
+  }
+
+  public synchronized Viewpoint viewpoint() {
+    boolean succeeds = claimed && relation() instanceof HistoryRelation.AnotherCluster;
+    return new Viewpoint(clusterId, place.members(), isDiverged(), continues() || succeeds);
+  }
+
+  /** Returns what a diverged backup says of this node. */
+  public synchronized DivergedSource source() {
+    return place.address().isEmpty()
+        ? DivergedSource.UNKNOWN
+        : new DivergedSource(
+            place.address(), place.fingerprint(), relation().is(Reason.ROLLED_BACK));
+  }
+
+  /** Reports that the cluster lacks writes of this backup or its changes. */
+  public synchronized void reportRollback(Entry backup) {
+    if (!backup.origin().timeline().diverged()) {
+      reported = backup.origin().timeline().number();
+      clusterId = backup.origin().clusterId();
     }
   }
 
   /** Reports that the members' data differs, so that one of them proves no rollback. */
   public void reportDamagedMember() {
-    relation.set(new HistoryRelation.Unknown());
+    synchronized (this) {
+      reported = 0;
+    }
+    witness.forgetRollback();
   }
 
-  /** Decides again, and returns the cluster as the record has to name it. One thread at a time. */
-  Party review(Listing listing, Party cluster) throws E2dException {
-    while (true) {
-      HistoryRelation before = relation.get();
-      boolean reported = before.divergedFrom() != 0 && before.divergedFrom() == listing.timeline();
-      HistoryRelation after =
-          HistoryRule.decide(
-              listing.timeline(),
-              head(listing, cluster),
-              witness.examine(listing, cluster, reported));
-      if (relation.compareAndSet(before, after)) {
-        return witness.remember(listing, cluster, after);
-      }
+  synchronized void reportPlace(Claimant.Place own) {
+    place = own;
+  }
+
+  /** Reports the result of a turn. One thread at a time. */
+  void reportStanding(Listing listing, Claimant me, StoreStanding standing) throws E2dException {
+    boolean wasClone = relation().is(Reason.CLONE);
+    synchronized (this) {
+      identity = HistoryRule.identity(identity, standing, me.role() == Claimant.Role.SERVING);
+      claimed = standing.verdict() == StoreStanding.Verdict.OWNER;
     }
+    if (wasClone != relation().is(Reason.CLONE)) {
+      review(listing, me.party().leaving(0));
+    }
+  }
+
+  /**
+   * Gathers new evidence, and returns the cluster as the record has to name it. One thread at a
+   * time.
+   */
+  Party review(Listing listing, Party cluster) throws E2dException {
+    long report;
+    synchronized (this) {
+      report = reported;
+      clusterId = cluster.cluster().isEmpty() ? 0 : HexId.parse(cluster.cluster());
+    }
+    Listing own = listing.seenFrom(viewpoint());
+    Set<Evidence> found = witness.examine(own, cluster, report != 0 && report == own.timeline());
+    synchronized (this) {
+      timeline = own.timeline();
+      head = head(own, cluster);
+      evidence = found;
+      reported = reported == report ? 0 : reported;
+    }
+    return witness.remember(own, cluster, relation());
   }
 
   static Head head(Listing listing, Party cluster) {

@@ -16,12 +16,20 @@ public interface HistoryWitness {
   /**
    * Compares the cluster with the store. One thread at a time.
    *
-   * @param reported whether the cluster is already taken for rolled back
+   * @param reported whether another class has just found a rollback
    */
   Set<Evidence> examine(Listing listing, Party cluster, boolean reported) throws E2dException;
 
   /** Saves the decision, and returns the cluster as the owner's record has to name it. */
   Party remember(Listing listing, Party cluster, HistoryRelation decided) throws E2dException;
+
+  /** Forgets a rollback that may only be damage in one member. */
+  default void forgetRollback() {}
+
+  /** Whether this node has saved that its cluster is a clone. A companion cannot tell. */
+  default boolean isClone() {
+    return false;
+  }
 
   /** Adds from where a cluster was restored that has not made the head. */
   Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)

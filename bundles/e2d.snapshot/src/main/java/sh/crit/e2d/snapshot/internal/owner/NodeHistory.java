@@ -1,14 +1,18 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
@@ -22,12 +26,27 @@ public final class NodeHistory implements HistoryWitness {
   private final NodeFiles files;
   private final OwnMember member;
 
-  /** The member in which a rollback was found; 0 for none. It may only have been damaged. */
-  private long suspect;
+  private final String store;
+  private final SavedRecord<Divergence> saved;
 
-  public NodeHistory(NodeFiles files, OwnMember member) {
+  /**
+   * The content of the file.
+   *
+   * @param store a digest of the store's URL
+   * @param head the backup after which a rollback was found; or empty
+   * @param member in which it was found. That member may only have been damaged
+   */
+  private record Divergence(String store, boolean cloned, String head, long member) {
+    static final Divergence NONE = new Divergence("", false, "", 0);
+  }
+
+  public NodeHistory(NodeFiles files, String url, OwnMember member) {
     this.files = files;
     this.member = member;
+    this.store = Sha256.of(url.getBytes(UTF_8));
+    this.saved =
+        new SavedRecord<>(
+            files.home().resolve("divergence.json"), Divergence.class, Divergence.NONE);
   }
 
   @Override
@@ -38,15 +57,17 @@ public final class NodeHistory implements HistoryWitness {
       return evidence;
     }
     if (reported) {
+      evidence.add(Evidence.CONTRADICTS_STORE);
+    }
+    if (listing.head().orElseThrow().id().equals(saved.get().head())) {
       evidence.add(Evidence.CONTRADICTED_BEFORE);
-      long before = suspect;
-      suspect = member.status().memberId();
-      if (before != 0 && before != suspect) {
+      if (saved.get().member() != 0 && saved.get().member() != memberId()) {
         evidence.add(Evidence.DATA_REPLACED);
       }
     }
     listing
         .divergedHead()
+        .filter(e -> e.origin().source().rolledBack())
         .filter(e -> !e.time().isBefore(listing.head().orElseThrow().time()))
         .map(e -> e.origin().party())
         .filter(maker -> maker.isSame(cluster) && maker.term() <= cluster.term())
@@ -57,15 +78,43 @@ public final class NodeHistory implements HistoryWitness {
   /** A rolled-back cluster stays the owner, because nobody may restore it while it serves. */
   @Override
   public Party remember(Listing listing, Party cluster, HistoryRelation decided) {
-    suspect = decided instanceof HistoryRelation.Diverged ? suspect : 0;
+    if (decided.is(HistoryRelation.Reason.CLONE)) {
+      saved.set(new Divergence(store, true, "", 0));
+      return cluster.leaving(Math.max(1, listing.timeline()));
+    }
+    saved.set(
+        decided.is(HistoryRelation.Reason.ROLLED_BACK)
+            ? new Divergence(store, false, listing.head().orElseThrow().id(), memberId())
+            : Divergence.NONE);
     return cluster;
+  }
+
+  /** While etcd is down, the member counts as the same. */
+  private long memberId() {
+    try {
+      return member.status().memberId();
+    } catch (E2dException e) {
+      return saved.get().member();
+    }
+  }
+
+  @Override
+  public void forgetRollback() {
+    if (!isClone()) {
+      saved.set(Divergence.NONE);
+    }
+  }
+
+  @Override
+  public boolean isClone() {
+    return saved.get().cloned() && store.equals(saved.get().store());
   }
 
   @Override
   public Claimant withOrigin(
       Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
-    return listing.headOf(HexId.parse(me.party().cluster())).isEmpty()
-        ? marker.run().map(found -> me.with(found.past(listing))).orElse(me)
+    return listing.seenFrom(Viewpoint.NONE).headOf(HexId.parse(me.party().cluster())).isEmpty()
+        ? marker.run().map(found -> me.with(found.addTo(me.past(), listing))).orElse(me)
         : me;
   }
 
@@ -79,14 +128,13 @@ public final class NodeHistory implements HistoryWitness {
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
     Optional<Long> other =
         running
-            .filter(now -> HistoryTracker.head(listing, now.party()) == Head.OTHER_ID)
+            .filter(now -> listing.head().isPresent())
+            .filter(now -> isClone() || HistoryTracker.head(listing, now.party()) == Head.OTHER_ID)
             .map(Origin::clusterId);
     boolean restored =
         other.isPresent()
             && listing.headOf(other.get()).isEmpty()
-            && RestoreMarker.of(files, member)
-                .filter(marker -> marker.past(listing).fromHere())
-                .isPresent();
+            && RestoreMarker.of(files, member).filter(marker -> marker.isFrom(listing)).isPresent();
     return other.filter(any -> !restored).map(HexId::format);
   }
 

@@ -22,6 +22,12 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
             .formatted(own.cluster(), url, restore, ORDER);
   }
 
+  String cloned() {
+    return BackupProblems.OWNERSHIP
+        + "this cluster is a clone of the one that owns %s, so its backups are kept apart, and no automatic restore uses them; give it another snapshot.file%s"
+            .formatted(url, ORDER);
+  }
+
   /** Returns the line for any other cluster that serves; empty if all is well. */
   String of(StoreStanding standing, Party own) {
 

@@ -167,7 +167,12 @@ public record LatestWrites(
   private long stored(MemberStatus now) throws E2dException {
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();
-      Optional<Entry> own = listing.best().filter(e -> e.origin().clusterId() == now.clusterId());
+      Optional<Entry> own =
+          listing
+              .best()
+              .filter(
+                  e ->
+                      e.origin().clusterId() == now.clusterId() && !listing.viewpoint().disowns(e));
       return own.isPresent() ? points.reach(catalog, listing, own.get()) : 0;
     }
   }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.rules;
 
 import java.util.Set;
+import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Diverged;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
 
@@ -19,6 +20,16 @@ public final class HistoryRule {
     AFTER_THEIR_RECOVERY
   }
 
+  /** What the owner's record says of the cluster's machines. A clone has the same cluster ID. */
+  public enum Identity {
+    /** The record has not been read yet, or its owner still has time to answer. */
+    PENDING,
+    /** The machines are not the recorded ones, and the owner has answered, now or earlier. */
+    CLONE,
+    /** The machines are the recorded ones, the owner is silent, or its ID is another one. */
+    SETTLED
+  }
+
   /** What a node has found out about its cluster's data. */
   public enum Evidence {
     /** The cluster is behind what is stored, or has other data at a stored revision. */
@@ -27,25 +38,28 @@ public final class HistoryRule {
     CONTRADICTED_BEFORE,
     /** The data in which the node found it has been replaced since. */
     DATA_REPLACED,
-    /** A member of this cluster has stored a diverged backup since the head. */
+    /** A member of this cluster has found a rollback, and made a backup, since the head. */
     OWN_DIVERGED_BACKUP,
     /** The member has no quorum, so it may only lag behind. */
     MAY_LAG
   }
 
-  /** Returns the relation to the history, whose current timeline has this number. */
-  public static HistoryRelation decide(long timeline, Head head, Set<Evidence> evidence) {
+  /** Returns the relation. The first condition that holds decides. */
+  public static HistoryRelation decide(Identity identity, Head head, Set<Evidence> evidence) {
+    if (identity == Identity.CLONE) {
+      return new Diverged(Reason.CLONE);
+    }
     if (head == Head.NONE) {
       return new HistoryRelation.Continues();
     }
-    if (evidence.contains(Evidence.MAY_LAG)) {
-      return new HistoryRelation.Unknown();
-    }
     if (head == Head.AFTER_THEIR_RECOVERY) {
-      return new Diverged(timeline, Reason.SUPERSEDED);
+      return new Diverged(Reason.SUPERSEDED);
     }
     if (isRolledBack(evidence)) {
-      return new Diverged(timeline, Reason.ROLLED_BACK);
+      return new Diverged(Reason.ROLLED_BACK);
+    }
+    if (identity == Identity.PENDING || evidence.contains(Evidence.MAY_LAG)) {
+      return new HistoryRelation.Unknown();
     }
     return head == Head.SAME_ID
         ? new HistoryRelation.Continues()
@@ -60,5 +74,24 @@ public final class HistoryRule {
     return stillHolds
         || evidence.contains(Evidence.CONTRADICTS_STORE)
         || evidence.contains(Evidence.OWN_DIVERGED_BACKUP);
+  }
+
+  /**
+   * Returns the identity after a reading of the owner's record. A clone stays one when its original
+   * falls silent or the store is emptied, until the operator gives it the store.
+   *
+   * @param serves whether the cluster has a quorum, without which it does not ask the owner
+   */
+  public static Identity identity(Identity before, StoreStanding standing, boolean serves) {
+    if (standing.verdict() == StoreStanding.Verdict.OWNER) {
+      return Identity.SETTLED;
+    }
+    if (before == Identity.CLONE || standing.finding() == StoreStanding.Finding.COPY) {
+      return Identity.CLONE;
+    }
+    if (!serves) {
+      return before;
+    }
+    return standing.verdict() == StoreStanding.Verdict.ASKING ? Identity.PENDING : Identity.SETTLED;
   }
 }

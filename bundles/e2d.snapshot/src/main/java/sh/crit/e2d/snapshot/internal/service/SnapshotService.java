@@ -91,8 +91,8 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public long changesRevision() {
-    // No restore uses the changes of a cluster that has left the stored history.
-    return known.viewpoint().get().divergedFrom() == 0 ? status.changesRevision() : 0;
+    // No restore uses the changes of any other cluster.
+    return known.viewpoint().get().ownsStore() ? status.changesRevision() : 0;
   }
 
   @Override

@@ -14,6 +14,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
  * @param leads whether this node leads its cluster
  * @param name this node's name, empty while unknown
  * @param source the client URL of the member that a companion reads now, empty for none
+ * @param takesTurns whether this is a running node, which reads the owner's record regularly
  */
 public record NodeParts(
     Stores stores,
@@ -25,7 +26,8 @@ public record NodeParts(
     BooleanSupplier leads,
     Supplier<String> name,
     Supplier<String> source,
-    Disks disks) {
+    Disks disks,
+    boolean takesTurns) {
 
   /** The parts of a node that runs its etcd. */
   public NodeParts(
@@ -37,6 +39,17 @@ public record NodeParts(
       SnapshotCipher cipher,
       BooleanSupplier leads,
       Supplier<String> name) {
-    this(stores, cluster, content, restore, changes, cipher, leads, name, () -> "", Disks.SYSTEM);
+    this(
+        stores,
+        cluster,
+        content,
+        restore,
+        changes,
+        cipher,
+        leads,
+        name,
+        () -> "",
+        Disks.SYSTEM,
+        false);
   }
 }

@@ -181,6 +181,7 @@ final class HistorySchedule {
       reconnect();
       Site clone = newSite("clone" + sites.size(), production.size, production.data);
       clone.network = random.nextBoolean() ? production.network : clone.name;
+      clone.moved = true;
       clone.large = production.large;
       run(random.nextInt(20));
       startOther(clone);

@@ -24,6 +24,9 @@ final class Site {
   /** Whether the database is too large to be hashed. */
   boolean large;
 
+  /** Whether its disks were last used on other machines. */
+  boolean moved;
+
   boolean linked = true;
   boolean serves;
   long leader = 1;

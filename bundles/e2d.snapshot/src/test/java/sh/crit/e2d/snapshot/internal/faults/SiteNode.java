@@ -65,7 +65,8 @@ final class SiteNode {
             () -> site.serves && site.leader == id,
             () -> "n" + id,
             () -> FakeEtcd.ENDPOINT,
-            store);
+            store,
+            true);
     backups =
         new BackupNode(settings(), parts, 1, newThreads(), new Random(store.random.nextLong()));
     backups.start();
@@ -125,14 +126,16 @@ final class SiteNode {
             fingerprint(),
             byAddress(any -> party.cluster()),
             Set.of(),
-            Duration.ofMinutes(5));
+            Duration.ofMinutes(5),
+            fingerprint(),
+            byAddress(SiteNode::fingerprint));
     Claimant.Role idle = empty ? Claimant.Role.EMPTY : Claimant.Role.DOWN;
     return new Claimant(
         party.on(byAddress(any -> "")),
         site.serves ? Claimant.Role.SERVING : idle,
         Claimant.Intent.CLAIM,
         place,
-        Claimant.Past.NONE);
+        site.moved ? Claimant.Past.NONE.with(Claimant.Mark.MOVED) : Claimant.Past.NONE);
   }
 
   private Map<String, String> byAddress(Function<SiteNode, String> value) {

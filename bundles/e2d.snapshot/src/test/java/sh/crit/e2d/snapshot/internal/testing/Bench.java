@@ -57,6 +57,7 @@ public final class Bench {
   public String name = "n1";
   public boolean leads = true;
   public boolean companion;
+  public boolean takesTurns;
   public String fingerprint = "machine";
 
   /** Whether the address tells that all nodes have the same store, as that of a bucket does. */
@@ -138,7 +139,8 @@ public final class Bench {
             () -> leads,
             () -> name,
             () -> FakeEtcd.ENDPOINT,
-            Disks.SYSTEM),
+            Disks.SYSTEM,
+            takesTurns),
         2,
         timing,
         new Random(seed++));

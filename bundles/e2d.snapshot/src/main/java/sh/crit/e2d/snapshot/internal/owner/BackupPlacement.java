@@ -1,0 +1,165 @@
+package sh.crit.e2d.snapshot.internal.owner;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.StoreStanding.Verdict;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.Claimant.Intent;
+import sh.crit.e2d.spi.owner.Claimant.Role;
+import sh.crit.e2d.spi.owner.StoreOwnership;
+
+/**
+ * Brings the cluster's relation to the history up to date before a backup, and tells where that
+ * goes. Safe for several threads.
+ *
+ * @param hasCore whether core tells on which machines the cluster runs, which has to be awaited
+ */
+public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupPlacement.class);
+  private static final Duration TIMEOUT = StoreOwnership.TIME_TO_ANSWER.multipliedBy(2);
+
+  /** Where the next backup of a cluster goes. */
+  public enum Side {
+    /** To the history that restores use. */
+    CONTINUES,
+    /** To a new timeline, which restores use as soon as the backup is verified. */
+    BEGINS,
+    /** Beside the history that restores use. */
+    DIVERGED
+  }
+
+  public HistoryTracker history() {
+    return owner.history();
+  }
+
+  /**
+   * Tells where a backup of this state goes, and waits for an owner that has to be asked.
+   *
+   * @param ordered whether the operator wants restores to use this cluster
+   */
+  public Side side(Catalog catalog, Listing listing, Origin now, boolean ordered, Marker marker)
+      throws E2dException {
+    owner.saw(listing);
+    awaitCore(catalog);
+    boolean current = StoreOwner.isCurrent(listing, owner.review(listing, now.party()));
+    if (listing.head().isEmpty()) {
+      return history().isDiverged() && !ordered ? Side.DIVERGED : Side.BEGINS;
+    }
+    if (current && !ordered) {
+      confirm(catalog, listing, now, marker);
+      return history().continues() ? Side.CONTINUES : Side.DIVERGED;
+    }
+    if (ordered && history().witness().isClone()) {
+      // The clone must not append to the timeline of its original when it gets the store.
+      listing
+          .head()
+          .filter(head -> head.origin().party().isSame(now.party()))
+          .ifPresent(history()::reportRollback);
+    }
+    if (settle(catalog, listing, now, ordered, marker) != Verdict.OWNER) {
+      return Side.DIVERGED;
+    }
+    return history().continues() ? Side.CONTINUES : Side.BEGINS;
+  }
+
+  private void awaitCore(Catalog catalog) throws E2dException {
+    Duration end = timing.elapsed().plus(TIMEOUT);
+    while (hasCore && owner.node().isEmpty()) {
+      if (!pauseBefore(end)) {
+        throw new E2dException(
+            ErrorCode.REFUSED_FOR_NOW,
+            "snapshot.owner",
+            catalog.url(),
+            "this node does not know its cluster yet; e2d status tells why");
+      }
+    }
+  }
+
+  /** Reads the record again. A cluster that has settled its identity does not depend on that. */
+  private void confirm(Catalog catalog, Listing listing, Origin now, Marker marker)
+      throws E2dException {
+    try {
+      if (hasCore || history().isUnknown()) {
+        settle(catalog, listing, now, false, marker);
+      }
+    } catch (E2dException e) {
+      if (history().isUnknown() || e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      LOG.debug("the backup goes on without the owner's record", e);
+    }
+  }
+
+  private Verdict settle(
+      Catalog catalog, Listing listing, Origin now, boolean ordered, Marker marker)
+      throws E2dException {
+    Duration end = timing.elapsed().plus(TIMEOUT);
+    Verdict verdict;
+    do {
+      verdict = owner.turn(catalog, claimant(listing, now, ordered), marker, () -> {}).verdict();
+    } while (verdict == Verdict.ASKING && pauseBefore(end));
+    return verdict;
+  }
+
+  /** Returns false instead if the time is over. */
+  private boolean pauseBefore(Duration end) throws E2dException {
+    if (timing.elapsed().compareTo(end) >= 0) {
+      return false;
+    }
+    try {
+      timing.pause(StoreOwnership.ASKING_INTERVAL);
+      return true;
+    } catch (InterruptedException e) {
+      throw owner.cancelled(e);
+    }
+  }
+
+  /** A member without a quorum does not show that a former owner is back. */
+  private Claimant claimant(Listing listing, Origin now, boolean ordered) {
+    Optional<Claimant> node = owner.node();
+    Optional<Claimant> told = node.filter(c -> c.party().isSame(now.party()));
+    boolean former =
+        listing.entries().stream().anyMatch(e -> e.origin().party().isSame(now.party()));
+    return told.filter(c -> former && !ordered && c.role() == Role.DOWN)
+        .orElseGet(
+            () ->
+                new Claimant(
+                    now.party().on(told.map(c -> c.party().machines()).orElse(Map.of())),
+                    Role.SERVING,
+                    ordered ? Intent.ORDER : Intent.CLAIM,
+                    node.map(Claimant::place).orElse(Claimant.Place.UNKNOWN),
+                    told.map(Claimant::past).orElse(Claimant.Past.NONE)));
+  }
+
+  /** Takes a turn if the relation is unknown, and returns whether it is known then. */
+  public boolean identify() throws E2dException {
+    Optional<Claimant> node = owner.node();
+    if (history().isUnknown() && node.isPresent()) {
+      owner.turn(node.get());
+    }
+    return !history().isUnknown();
+  }
+
+  /** Brings the record and the status up to date when a backup has begun a timeline. */
+  public void begun(Catalog catalog, Origin stored, Marker marker) {
+    try {
+      Listing listing = catalog.listing();
+      owner.saw(listing);
+      // A clone begins a history only on a command, and an empty store had no record to claim.
+      boolean ordered = history().witness().isClone() && !stored.timeline().diverged();
+      owner.turn(catalog, claimant(listing, stored, ordered), marker, () -> {});
+    } catch (E2dException e) {
+      LOG.debug("the next turn brings the record of the store's owner up to date", e);
+    }
+  }
+}
