@@ -3,12 +3,14 @@ package sh.crit.e2d.snapshot.internal.retention;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -76,12 +78,14 @@ public final class Pruner {
    * @return the deleted backups, or those that would be deleted
    */
   public List<Entry> run(Catalog catalog, boolean dryRun) throws E2dException {
-    Listing listing = catalog.listing();
+    RetentionScope scope = new RetentionScope(catalog.listing());
+    Listing listing = scope.own();
     Instant now = ages.now(listing);
     Set<String> history = changes.needed(catalog, listing, now);
     List<Entry> superfluous =
-        superfluous(catalog, listing, policy, now).stream()
-            .filter(e -> !history.contains(e.id()))
+        Stream.concat(
+                superfluous(catalog, listing, policy, now).stream(), scope.abandoned(policy, now))
+            .filter(e -> !history.contains(e.id()) && !isReserved(e))
             .toList();
     if (dryRun) {
       return superfluous.stream().filter(inUse.read(catalog, now).negate()).toList();
@@ -96,6 +100,14 @@ public final class Pruner {
     if (!deleted.isEmpty()) {
       inUse.tidy(catalog, now);
     }
+    if (scope.ownsStore()) {
+      deleteOrphans(catalog, scope.all(), now);
+    }
+    return deleted;
+  }
+
+  private static void deleteOrphans(Catalog catalog, Listing listing, Instant now)
+      throws E2dException {
     for (StoredObject orphan : listing.orphans()) {
       if (RetentionPolicy.abandoned(orphan.modified(), now)) {
         catalog.store().delete(orphan.name());
@@ -104,7 +116,6 @@ public final class Pruner {
       }
     }
     catalog.deleteOrphans(listing, now);
-    return deleted;
   }
 
   /**
@@ -115,14 +126,15 @@ public final class Pruner {
    * @return how many
    */
   public int makeRoom(Catalog catalog) throws E2dException {
-    Listing listing = catalog.listing();
+    RetentionScope scope = new RetentionScope(catalog.listing());
+    Listing listing = scope.own();
     long wanted = listing.best().map(e -> e.stored().bytes()).orElse(0L);
     Instant now = ages.now(listing);
-    List<Entry> latestFirst = superfluous(catalog, listing, policy.thinned(), now);
+    List<Entry> own = new ArrayList<>(superfluous(catalog, listing, policy.thinned(), now));
+    Collections.reverse(own);
     int deleted = 0;
-    for (int i = latestFirst.size() - 1; i >= 0 && (wanted > 0 || deleted == 0); i--) {
-      Entry entry = latestFirst.get(i);
-      if (remove(catalog, entry, now)) {
+    for (Entry entry : othersFirst(scope, own)) {
+      if ((wanted > 0 || deleted == 0) && remove(catalog, entry, now)) {
         LOG.info(NOT_KEPT, entry.id());
         wanted -= entry.stored().bytes();
         deleted++;
@@ -138,10 +150,11 @@ public final class Pruner {
    * @return whether any was deleted
    */
   boolean giveWay(Catalog catalog, long wanted, long least) throws E2dException {
-    Listing listing = catalog.listing();
+    RetentionScope scope = new RetentionScope(catalog.listing());
+    Listing listing = scope.own();
     List<Entry> victims = new ArrayList<>();
     long freed = 0;
-    for (Entry entry : expendable(catalog, listing)) {
+    for (Entry entry : othersFirst(scope, expendable(catalog, listing))) {
       if (freed < wanted) {
         victims.add(entry);
         freed += entry.stored().bytes();
@@ -176,15 +189,13 @@ public final class Pruner {
             .orElse(Instant.EPOCH)
             .plusSeconds(1);
     return superfluous(catalog, listing, NEWEST_ONLY, afterAll).stream()
-        .filter(e -> !isLastOfOtherCluster(listing, e))
         .filter(inUse.read(catalog, ages.now(listing)).negate())
         .sorted(Comparator.comparing((Entry e) -> !thin.contains(e)).thenComparing(Entry::time))
         .toList();
   }
 
-  private static boolean isLastOfOtherCluster(Listing listing, Entry entry) {
-    return entry.origin().timeline().diverged()
-        && listing.headOf(entry.origin().clusterId()).filter(entry::equals).isPresent();
+  private List<Entry> othersFirst(RetentionScope scope, List<Entry> own) {
+    return Stream.concat(scope.spare().filter(e -> !isReserved(e)), own.stream()).toList();
   }
 
   private List<Entry> superfluous(

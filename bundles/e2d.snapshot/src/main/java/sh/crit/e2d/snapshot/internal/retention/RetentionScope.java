@@ -1,0 +1,66 @@
+package sh.crit.e2d.snapshot.internal.retention;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
+
+/**
+ * The backups that a cluster may delete. Its retention sees only its own history, so the backups of
+ * another cluster displace none of them.
+ *
+ * @param all the whole store
+ */
+record RetentionScope(Listing all) {
+  /** For so long, the owner leaves diverged backups to the retention of their own cluster. */
+  private static final Duration ABANDONED = Duration.ofDays(30);
+
+  boolean ownsStore() {
+    return all.viewpoint().ownsStore();
+  }
+
+  /** Returns the history for the owner, and its own diverged backups for any other cluster. */
+  Listing own() {
+    Stream<Entry> entries =
+        ownsStore()
+            ? all.entries().stream().filter(e -> !isDiverged(e))
+            : all.of(all.viewpoint().clusterId()).filter(RetentionScope::isDiverged);
+    return all.with(entries.toList());
+  }
+
+  /** Returns the diverged backups that are older than all that the owner keeps. */
+  Stream<Entry> abandoned(RetentionPolicy policy, Instant now) {
+    Instant before =
+        now.minus(
+            Collections.max(List.of(ABANDONED, policy.all(), policy.hourly(), policy.daily())));
+    return others().filter(e -> e.time().isBefore(before));
+  }
+
+  /** Returns those that the owner gives up before its own if space is short, the oldest first. */
+  Stream<Entry> spare() {
+    return others()
+        .filter(e -> others().anyMatch(later -> replaces(later, e)))
+        .sorted(Comparator.comparing(Entry::time));
+  }
+
+  private static boolean replaces(Entry later, Entry earlier) {
+    return later.sameTimeline(earlier)
+        && later.verified().isPresent()
+        && later.origin().revision() > earlier.origin().revision();
+  }
+
+  private Stream<Entry> others() {
+    boolean hasOwn = ownsStore() && all.head().flatMap(Entry::verified).isPresent();
+    return all.entries().stream()
+        .filter(e -> hasOwn && isDiverged(e) && e.isDescribed() && e.newerVersion().isEmpty());
+  }
+
+  private static boolean isDiverged(Entry backup) {
+    return backup.origin().timeline().diverged();
+  }
+}
