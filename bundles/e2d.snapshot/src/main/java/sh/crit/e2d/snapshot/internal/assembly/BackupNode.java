@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.export.HistoryReader;
+import sh.crit.e2d.snapshot.internal.owner.FirstListing;
 import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
 import sh.crit.e2d.snapshot.internal.restore.RestoreTester;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
@@ -33,6 +34,7 @@ import sh.crit.e2d.spi.vitals.DataComparison;
 public final class BackupNode {
   private final StoreParts store;
   private final WritingParts writing;
+  private final StoreOwnership ownership;
   private final RestoreTester tester;
   private final SnapshotService service;
   private final BackupOffers offers;
@@ -48,6 +50,7 @@ public final class BackupNode {
     store = new StoreParts(settings, parts, timing, random);
     writing = new WritingParts(store, cores);
     KnownStore known = store.known;
+    ownership = store.hasCore() ? new FirstListing(writing.owner, known, timing) : writing.owner;
     Path drills = settings.files().home().resolve("drill");
     tester = new RestoreTester(store.fetcher, store.points, parts, drills, timing);
     service = new SnapshotService(known, writing.runner, store.tools(writing, tester), timing);
@@ -94,7 +97,7 @@ public final class BackupNode {
   }
 
   public StoreOwnership ownership() {
-    return writing.owner;
+    return ownership;
   }
 
   public ClusterTraffic traffic() {

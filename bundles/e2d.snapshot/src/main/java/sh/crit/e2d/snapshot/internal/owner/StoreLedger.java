@@ -33,6 +33,10 @@ final class StoreLedger {
     seen = Optional.of(new Seen(listing, timing.elapsed()));
   }
 
+  boolean hasListing() {
+    return seen.isPresent();
+  }
+
   /** The ledger for one turn. */
   final class Transaction implements OwnerProtocol.Ledger {
     private final Catalog catalog;

@@ -97,11 +97,27 @@ public final class StoreOwner implements StoreOwnership {
     }
   }
 
-  /** Notes what core knows of this node. */
-  void describe(Claimant claimant) {
-    if (claimant.intent() != Intent.PROBE && claimant.intent() != Intent.ORDER) {
+  /** Notes what core knows of this node, unless the turn is a command's. Returns whether it did. */
+  boolean describe(Claimant claimant) {
+    boolean regular = claimant.intent() != Intent.PROBE && claimant.intent() != Intent.ORDER;
+    if (regular) {
       node = Optional.of(claimant);
       history.reportPlace(claimant.place());
+    }
+    return regular;
+  }
+
+  boolean hasListed() {
+    return ledger.hasListing();
+  }
+
+  /** See {@link OwnerProtocol#answer}. The relation to the history stays unknown. */
+  Optional<StoreStanding> answer(Claimant me) throws E2dException {
+    if (history.witness().isClone()) {
+      return Optional.empty();
+    }
+    try (Catalog catalog = known.open()) {
+      return locked(() -> protocol.answer(ledger.new Transaction(catalog, LISTING), me));
     }
   }
 

@@ -1,0 +1,79 @@
+package sh.crit.e2d.snapshot.internal.owner;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
+import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.spi.owner.StoreOwnership;
+
+/**
+ * Takes core's turns while the backups are listed for the first time, which reads the description
+ * of each one. Meanwhile the owner's record alone is answered. Safe for several threads.
+ */
+public final class FirstListing implements StoreOwnership {
+  /** A store that gives no answer for so long no longer holds up a start. */
+  private static final Duration STALLED = Duration.ofSeconds(20);
+
+  private final StoreOwner owner;
+  private final KnownStore known;
+  private final Timing timing;
+  private final StoreWatchdog watchdog;
+  private final AtomicBoolean running = new AtomicBoolean();
+  private final AtomicReference<E2dException> failure = new AtomicReference<>();
+
+  public FirstListing(StoreOwner owner, KnownStore known, Timing timing) {
+    this.owner = owner;
+    this.known = known;
+    this.timing = timing;
+    this.watchdog = new StoreWatchdog(known, timing);
+  }
+
+  @Override
+  public StoreStanding turn(Claimant me) throws E2dException {
+    if (owner.hasListed() || me.role() == Claimant.Role.EMPTY || !owner.describe(me)) {
+      return owner.turn(me);
+    }
+    if (running.compareAndSet(false, true)) {
+      timing.once(Duration.ZERO, "the listing of the backups", this::list);
+    }
+    Optional<StoreStanding> own = owner.answer(me);
+    if (owner.hasListed()) {
+      return owner.turn(me);
+    }
+    if (own.isPresent()) {
+      return own.get();
+    }
+    E2dException failed = failure.get();
+    if (failed != null) {
+      throw failed;
+    }
+    if (watchdog.isSilent(STALLED)) {
+      throw new E2dException(
+          ErrorCode.UNREACHABLE,
+          "snapshot.owner",
+          known.url(),
+          known.url() + ": the listing of the backups is stalled");
+    }
+    return StoreStanding.LISTING;
+  }
+
+  private void list() {
+    try (Catalog catalog = watchdog.watch(watchdog::open)) {
+      owner.saw(watchdog.watch(catalog::listing));
+      // The recorder waits for a whole turn, and core's next one may be seconds away.
+      owner.turn(owner.node().orElseThrow());
+    } catch (E2dException e) {
+      failure.set(e);
+    } finally {
+      running.set(false);
+    }
+  }
+}
