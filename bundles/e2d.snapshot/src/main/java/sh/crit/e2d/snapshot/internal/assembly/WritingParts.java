@@ -8,6 +8,7 @@ import java.util.function.IntSupplier;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
 import sh.crit.e2d.snapshot.internal.lease.LeaseStore;
@@ -138,19 +139,22 @@ final class WritingParts {
     SnapshotCipher cipher = store.parts.cipher();
     IntSupplier random = store.random::nextInt;
     BackupPlacement placement = new BackupPlacement(owner, store.hasCore(), timing);
+    Recorder.Sources sources = store.sources(store::openUnreserved);
+    HistoryProbe probe = new HistoryProbe(sources, Optional.of(settings.database()));
     BackupMaker maker =
         new BackupMaker(
             settings,
             placement,
             majority,
             store.points,
+            probe,
             cipher,
             cores,
             timing,
             random,
             this::begins);
     FileBackup full = new FileBackup(settings, placement, cipher, cores, timing, random);
-    Recorder.Sources sources = store.sources(store::openUnreserved);
+
     RemainsKeeper remains =
         new RemainsKeeper(settings, store.parts.restore(), sources, store.points, majority, full);
     return new BackupRunner(known, maker, remains, store.pruner, disk, survey, timing);

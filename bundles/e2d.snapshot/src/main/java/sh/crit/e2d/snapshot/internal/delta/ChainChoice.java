@@ -14,9 +14,9 @@ import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
  * Chooses the chain that the recorder's watch continues, and moves the watch on to the chain of
@@ -46,7 +46,7 @@ final class ChainChoice {
   private final AwaitedBackup waiting;
   private final BackupRequests requests;
   private final ChainEnds ends;
-  private Optional<Path> database = Optional.empty();
+  private HistoryProbe probe;
   private String abandoned = ""; // the backup whose chain has failed last
   private Instant searched = Instant.EPOCH;
   private boolean written; // since the last search
@@ -63,11 +63,12 @@ final class ChainChoice {
     this.times = times;
     this.waiting = waiting;
     this.requests = requests;
+    this.probe = new HistoryProbe(sources, Optional.empty());
     this.ends = new ChainEnds(sources);
   }
 
   void measureBacklogIn(Path file) {
-    database = Optional.of(file);
+    probe = new HistoryProbe(sources, Optional.of(file));
   }
 
   /** Makes a search for a new backup due. Any thread. */
@@ -106,7 +107,11 @@ final class ChainChoice {
       kept.get().switchTo(newest);
       return kept.get();
     }
-    ends.requireSameHistory(chain, rollback);
+    ends.requireReach(chain, rollback);
+    // If there is a chunk, its last revision is compared when etcd sends it.
+    if (!chain.leads()) {
+      requireSameHistory(catalog, listing, chain);
+    }
     Optional<Chain> former =
         ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
     if (former.isPresent()) {
@@ -125,36 +130,28 @@ final class ChainChoice {
     return new ChainWatch(sources, clock, times, listing, newest);
   }
 
+  /** An upgrade is the usual occasion for a rollback, and needs a new backup anyway. */
+  private void requireSameHistory(Catalog catalog, Listing listing, Chain chain)
+      throws E2dException {
+    OwnMember.Lineage found = probe.compare(catalog, listing, chain);
+    if (found == OwnMember.Lineage.OTHER) {
+      throw ChainRecording.gap(chain.base(), chain.reach(), "etcd has a different history there");
+    }
+    if (found == OwnMember.Lineage.UNKNOWN
+        && chain.base().origin().hasOtherEtcd(sources.member().status().version())) {
+      throw ChainRecording.gap(chain.base(), chain.reach(), "etcd has another version now");
+    }
+  }
+
   private void requireSmallBacklog(Chain chain) throws E2dException {
     ends.requireNear(chain.base(), chain.reach());
-    if (hasLargeBacklog(chain)) {
+    if (probe.hasLargeBacklog(chain)) {
       throw ChainRecording.gap(
           chain.base(),
           chain.reach(),
           "etcd seems to have more than %s MiB of later changes, and sending them would hold up its clients"
               .formatted(WatchBacklog.MAX_BYTES >> 20));
     }
-  }
-
-  private boolean hasLargeBacklog(Chain chain) throws E2dException {
-    EtcdCluster.MemberStatus now = sources.member().status();
-    long reach = chain.reach();
-    try {
-      if (database.isPresent()) {
-        return sources
-            .member()
-            .content()
-            .changesExceed(database.get(), reach, now.revision(), WatchBacklog.MAX_BYTES);
-      }
-    } catch (E2dException e) {
-      LOG.debug("without the member's file, the size of a backlog is estimated", e);
-    }
-    Entry base = chain.base();
-    return new WatchBacklog(now.revision() - reach, now.dbInUse())
-        .seemsTooLarge(
-            base.databaseBytes().orElse(now.dbInUse()),
-            reach - base.origin().revision(),
-            chain.bytes());
   }
 
   /**

@@ -8,7 +8,6 @@ import sh.crit.e2d.common.etcd.WatchBacklog;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.snapshot.RestoreTime;
 
@@ -43,7 +42,13 @@ record ChainEnds(Recorder.Sources sources) {
     if (newest.leads()) {
       return Optional.empty();
     }
-    Entry base = newest.base();
+    Optional<Chain> former = previous(catalog, listing, newest.base());
+    long revision = sources.member().status().revision();
+    return former.filter(c -> c.reach() != newest.reach() && c.reach() <= revision);
+  }
+
+  /** Returns the last chain with changes before a backup in its timeline, unless that is broken. */
+  Optional<Chain> previous(Catalog catalog, Listing listing, Entry base) throws E2dException {
     List<Entry> formers =
         listing.entries().stream()
             .filter(e -> !e.id().equals(base.id()) && e.sameTimeline(base))
@@ -56,10 +61,7 @@ record ChainEnds(Recorder.Sources sources) {
       }
       Chain chain = sources.chains().follow(catalog, former);
       if (chain.leads() || chain.broken().isPresent()) {
-        long revision = sources.member().status().revision();
-        return Optional.of(chain)
-            .filter(c -> c.broken().isEmpty() && c.reach() != newest.reach())
-            .filter(c -> c.reach() <= revision);
+        return Optional.of(chain).filter(c -> c.broken().isEmpty());
       }
     }
     return Optional.empty();
@@ -80,8 +82,8 @@ record ChainEnds(Recorder.Sources sources) {
     }
   }
 
-  /** Checks that the cluster continues the history of the chain. */
-  void requireSameHistory(Chain chain, Consumer<Entry> rollback) throws E2dException {
+  /** Checks that the cluster has reached the end of the chain. */
+  void requireReach(Chain chain, Consumer<Entry> rollback) throws E2dException {
     EtcdCluster.MemberStatus now = sources.member().status();
     if (now.revision() < chain.reach()) {
       // A new leader may not have applied all committed entries.
@@ -95,11 +97,6 @@ record ChainEnds(Recorder.Sources sources) {
       }
       throw ChainRecording.gap(
           chain.base(), chain.reach(), "etcd is only at revision " + now.revision());
-    }
-    // If there is a chunk, its last revision is compared when etcd sends it.
-    if (!chain.leads()
-        && sources.member().lineage(chain.base(), now.version()) == OwnMember.Lineage.OTHER) {
-      throw ChainRecording.gap(chain.base(), chain.reach(), "etcd has a different history there");
     }
   }
 }

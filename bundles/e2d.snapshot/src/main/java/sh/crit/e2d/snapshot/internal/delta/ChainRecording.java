@@ -161,10 +161,7 @@ final class ChainRecording {
       // The time of the overlap does not matter.
       Revision stored = overlap.get();
       if (revision.number() != stored.number() || !revision.changes().equals(stored.changes())) {
-        // A compaction at this revision only takes changes away.
-        diverged =
-            revision.number() == stored.number()
-                && !Set.copyOf(stored.changes()).containsAll(revision.changes());
+        diverged = contradicts(revision, stored);
         throw gap("etcd has a different history there");
       }
       overlap = Optional.empty();
@@ -177,6 +174,14 @@ final class ChainRecording {
     pending.add(new Revision(revision.number(), time, revision.changes()));
     bytes += revision.changes().stream().mapToLong(ChainRecording::size).sum();
     return true;
+  }
+
+  /**
+   * Whether etcd has used a stored revision for other changes. A compaction only takes some away.
+   */
+  static boolean contradicts(Revision sent, Revision stored) {
+    return sent.number() == stored.number()
+        && !Set.copyOf(stored.changes()).containsAll(sent.changes());
   }
 
   /** Adds what another recording has not stored yet, and this one lacks. */

@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
+import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -56,11 +57,11 @@ public final class BackupMaker {
   private final BackupReader reader;
   private final Publisher publisher;
   private final BackupNeed need;
+  private final RollbackCheck rollback;
   private final InstantSource clock;
   private final IntSupplier random;
   private final HistoryTracker history;
   private final LongConsumer begins;
-  private Optional<Comparison> lastComparison = Optional.empty();
 
   /**
    * @param random random numbers, for IDs
@@ -71,6 +72,7 @@ public final class BackupMaker {
       BackupPlacement placement,
       MajorityCheck majority,
       Points points,
+      HistoryProbe probe,
       SnapshotCipher cipher,
       int cores,
       InstantSource clock,
@@ -87,6 +89,7 @@ public final class BackupMaker {
     this.history = placement.history();
     this.begins = begins;
     this.need = new BackupNeed(settings, member, clock);
+    this.rollback = new RollbackCheck(probe);
     this.clock = clock;
     this.random = random;
   }
@@ -139,6 +142,10 @@ public final class BackupMaker {
 
   private record Task(
       BackupCause cause, BackupPlacement.Side side, EtcdCluster.MemberStatus source) {
+    boolean doubtsChanges() {
+      return cause == BackupCause.CHANGES_BROKEN || cause == BackupCause.CHANGES_OVERDUE;
+    }
+
     boolean replaces() {
       return cause == BackupCause.REPLACE_NEWER;
     }
@@ -153,10 +160,11 @@ public final class BackupMaker {
     long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
     Optional<BackupNeed.Last> last =
-        usable(own).map(e -> new BackupNeed.Last(e, chain, lineage(e, now)));
+        usable(own).map(e -> new BackupNeed.Last(e, chain, rollback.keys(e, now)));
     long kept = RecoveredRevision.since(own, now, settings.files());
     boolean otherKeys =
-        last.filter(l -> l.keys() == OwnMember.Lineage.OTHER).isPresent()
+        last.isPresent()
+            && rollback.contradicts(catalog, before, last.get(), now, task.doubtsChanges())
             && !majority.isUnconfirmable(own.get(), source.memberId());
     boolean rolledBack = (kept < stored || otherKeys) && !majority.findsDifference();
     Timeline timeline = timeline(before, task, now, rolledBack);
@@ -256,36 +264,6 @@ public final class BackupMaker {
     return RestoreMarker.of(settings.files(), member);
   }
 
-  /** The result of comparing the member with a backup. */
-  private record Comparison(String backup, Origin member, OwnMember.Lineage lineage) {
-    /**
-     * After the member's data was replaced by older data, etcd had to restart, which began a new
-     * term.
-     */
-    boolean holds(Entry entry, Origin now) {
-      boolean goesOn = now.term() == member.term() && now.index() >= member.index();
-      return backup.equals(entry.id())
-          && now.clusterId() == member.clusterId()
-          && (lineage == OwnMember.Lineage.SAME ? goesOn : now.equals(member));
-    }
-  }
-
-  /**
-   * Whether the member has the history from which the backup was taken. The revision does not tell:
-   * after a return to older data the same revisions are used again. Hashing takes time, so the last
-   * result is cached while it is valid.
-   */
-  private OwnMember.Lineage lineage(Entry backup, Origin now) {
-    if (backup.origin().revision() != now.revision()) {
-      return OwnMember.Lineage.UNKNOWN;
-    }
-    if (lastComparison.filter(c -> c.holds(backup, now)).isEmpty()) {
-      OwnMember.Lineage lineage = member.lineage(backup, now.etcdVersion());
-      lastComparison = Optional.of(new Comparison(backup.id(), now, lineage));
-    }
-    return lastComparison.get().lineage();
-  }
-
   private String olderDataIncident(Entry own, long stored, Origin now) {
     String last = own.id() + (stored > own.origin().revision() ? "@" + stored : "");
     return ("this cluster is at revision %s and %s. The"
@@ -380,8 +358,7 @@ public final class BackupMaker {
       } else if (agreed.isEmpty()) {
         majority.recordLater(entry, compared);
       }
-      lastComparison =
-          Optional.of(new Comparison(entry.id(), entry.origin(), OwnMember.Lineage.SAME));
+      rollback.noteBackup(entry);
       LOG.info(
           "backup {}: revision {}, {} bytes, verified",
           id,

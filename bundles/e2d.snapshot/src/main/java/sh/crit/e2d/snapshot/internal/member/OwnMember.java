@@ -259,7 +259,7 @@ public class OwnMember {
     }
     boolean comparable =
         here.compactRevision() == there.compactRevision()
-            && backup.origin().etcdVersion().equals(etcdVersion);
+            && (here.compactRevision() <= 0 || backup.origin().etcdVersion().equals(etcdVersion));
     if (!comparable) {
       return Lineage.UNKNOWN;
     }

@@ -139,7 +139,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
     return encode(state, PAGES);
   }
 
-  private static byte[] encode(State state, int pages) {
+  static byte[] encode(State state, int pages) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     try {
       DataOutputStream out = new DataOutputStream(content);

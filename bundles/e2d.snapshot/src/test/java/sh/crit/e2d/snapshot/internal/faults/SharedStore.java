@@ -102,9 +102,9 @@ final class SharedStore implements Disks {
             new WatchedStore((verb, name) -> new MemoryStore(contents)).everywhere(),
             () -> false,
             clock.new Threads());
-    return reader.fetched(
-        node,
-        node.offers().newest().orElseThrow(() -> new AssertionError("there is no backup")).id());
+    String id =
+        node.offers().newest().orElseThrow(() -> new AssertionError("there is no backup")).id();
+    return reader.fetched(node, id);
   }
 
   void empty() {

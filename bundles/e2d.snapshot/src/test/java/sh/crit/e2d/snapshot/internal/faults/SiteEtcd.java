@@ -66,7 +66,7 @@ final class SiteEtcd extends FakeEtcd implements EtcdChanges {
 
   @Override
   public byte[] snapshotBytes() {
-    return ModelEtcd.encode(site.data.at(site.data.revision()));
+    return ModelEtcd.encode(site.data.at(site.data.revision()), 6);
   }
 
   @Override

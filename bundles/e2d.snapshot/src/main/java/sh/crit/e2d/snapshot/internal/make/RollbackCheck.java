@@ -1,0 +1,80 @@
+package sh.crit.e2d.snapshot.internal.make;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+
+/** Compares the member with its last backup before the next one. One call at a time. */
+final class RollbackCheck {
+  private final HistoryProbe probe;
+  private final OwnMember member;
+  private Optional<Comparison> lastComparison = Optional.empty();
+
+  /** The last state of the member that continued the stored history. */
+  private Origin continued = Origin.UNKNOWN;
+
+  RollbackCheck(HistoryProbe probe) {
+    this.probe = probe;
+    this.member = probe.sources().member();
+  }
+
+  /**
+   * Whether the member has other data at a stored revision. It is asked once after each election.
+   *
+   * @param again whether to ask in any case, because the recorder has met a problem
+   */
+  boolean contradicts(
+      Catalog catalog, Listing listing, BackupNeed.Last last, Origin now, boolean again)
+      throws E2dException {
+    boolean asks =
+        last.keys() == OwnMember.Lineage.UNKNOWN
+            && last.chain().isPresent()
+            && (again || !goesOn(continued, now));
+    OwnMember.Lineage found =
+        asks ? probe.compare(catalog, listing, last.chain().get()) : last.keys();
+    continued = found == OwnMember.Lineage.OTHER ? Origin.UNKNOWN : now;
+    return found == OwnMember.Lineage.OTHER;
+  }
+
+  void noteBackup(Entry made) {
+    continued = made.origin();
+    lastComparison = Optional.of(new Comparison(made.id(), continued, OwnMember.Lineage.SAME));
+  }
+
+  /** Older data needs a restart of etcd, which shows in the term, the index or the version. */
+  private static boolean goesOn(Origin before, Origin now) {
+    return now.clusterId() == before.clusterId()
+        && now.term() == before.term()
+        && now.index() >= before.index()
+        && now.etcdVersion().equals(before.etcdVersion());
+  }
+
+  /** The result of comparing the member with a backup. */
+  private record Comparison(String backup, Origin member, OwnMember.Lineage lineage) {
+    boolean holds(Entry entry, Origin now) {
+      return backup.equals(entry.id())
+          && (lineage == OwnMember.Lineage.SAME ? goesOn(member, now) : now.equals(member));
+    }
+  }
+
+  /**
+   * Whether the member has the history from which the backup was taken. The revision does not tell:
+   * after a return to older data the same revisions are used again. Hashing takes time, so the last
+   * result is cached while it is valid.
+   */
+  OwnMember.Lineage keys(Entry backup, Origin now) {
+    if (backup.origin().revision() != now.revision()) {
+      return OwnMember.Lineage.UNKNOWN;
+    }
+    if (lastComparison.filter(c -> c.holds(backup, now)).isEmpty()) {
+      OwnMember.Lineage lineage = member.lineage(backup, now.etcdVersion());
+      lastComparison = Optional.of(new Comparison(backup.id(), now, lineage));
+    }
+    return lastComparison.get().lineage();
+  }
+}
