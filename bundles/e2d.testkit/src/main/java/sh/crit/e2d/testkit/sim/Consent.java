@@ -16,6 +16,7 @@ final class Consent {
   private List<EtcdHost> takenForLost = List.of();
   private boolean empty;
   private boolean twoSites;
+  private boolean forked;
   private boolean backupsPassedOver;
   private final Set<Integer> unnamed = new HashSet<>();
   private Duration healthTimeout = Machine.HEALTH_TIMEOUT;
@@ -93,6 +94,15 @@ final class Consent {
   /** Leaves it to {@link TwoSites} to judge whether a second cluster may exist. */
   void useTwoSites() {
     twoSites = true;
+  }
+
+  /** Records that one cluster ID has two logs from now on, which {@link Forks} judges. */
+  void fork() {
+    forked = true;
+  }
+
+  boolean isForked() {
+    return forked;
   }
 
   boolean hasTwoSites() {

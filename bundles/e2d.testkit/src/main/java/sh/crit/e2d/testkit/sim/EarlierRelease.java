@@ -2,12 +2,13 @@ package sh.crit.e2d.testkit.sim;
 
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.spi.owner.OwnerRecord;
 
-/** Makes a node behave like the last release that knew nothing of machines. */
+/** Makes a node behave like an earlier release. */
 final class EarlierRelease {
   private EarlierRelease() {}
 
-  /** Returns a message as such a node sends or reads it. */
+  /** Returns a message as the last release that knew nothing of machines sends or reads it. */
   static NodeInfo withoutMachine(NodeInfo n) {
     return new NodeInfo(
         n.name(),
@@ -34,5 +35,19 @@ final class EarlierRelease {
   /** Switches off the early removal of members, as kept volumes do. */
   static ClusterSpec limit(ClusterSpec spec) {
     return spec.withMachine("", true);
+  }
+
+  /** Returns a record without the fields that 1.0.0 drops. */
+  static OwnerRecord asFirstRelease(OwnerRecord r) {
+    OwnerRecord.Exchange e = r.exchange();
+    return new OwnerRecord(
+        r.owner(),
+        r.fingerprints(),
+        r.reason(),
+        r.millis(),
+        r.timeline(),
+        r.replaced(),
+        r.mayReturn(),
+        new OwnerRecord.Exchange(e.asked(), e.answered(), e.rivals()));
   }
 }

@@ -65,7 +65,11 @@ final class Invariants implements EtcdListener {
   }
 
   private ClusterHistory record(MemberData data) {
-    return clusters.computeIfAbsent(data.clusterId(), ClusterHistory::new);
+    ClusterHistory cluster = clusters.computeIfAbsent(data.clusterId(), ClusterHistory::new);
+    if (consent.isForked()) {
+      cluster.lose();
+    }
+    return cluster;
   }
 
   @Override
@@ -241,7 +245,7 @@ final class Invariants implements EtcdListener {
   public void acknowledged(MemberData leader, int index) {
     require(
         2,
-        !decidedAgainst.test(leader.clusterId()),
+        consent.isForked() || !decidedAgainst.test(leader.clusterId()),
         "cluster %s acknowledges index %d although a return to a backup is decided",
         Ids.brief(leader.clusterId()),
         index);
@@ -258,6 +262,7 @@ final class Invariants implements EtcdListener {
         6,
         data.tookNoPart()
             || !cluster.led()
+            || consent.isForked()
             || consent.isRewound(cluster.id())
             || (cluster.lost() && store.isAheadOf(node, data))
             || (isLastCopyOfLearner(cluster, data) && store.hasAllOf(node, data))
@@ -276,6 +281,9 @@ final class Invariants implements EtcdListener {
 
   @Override
   public void recovering(int node, MemberData data) {
+    if (consent.isForked()) {
+      return;
+    }
     consent.goesOnAlone();
     ClusterHistory cluster = record(data);
     // An interrupted recovery is repeated when the others are already removed, and gives up nobody.
@@ -313,6 +321,9 @@ final class Invariants implements EtcdListener {
 
   @Override
   public void recovered(MemberData data) {
+    if (consent.isForked()) {
+      return;
+    }
     require(
         2,
         record(data).acknowledgedIn(data, data.length()) >= kept,
@@ -406,6 +417,7 @@ final class Invariants implements EtcdListener {
     require(
         2,
         member.isEmpty()
+            || consent.isForked()
             || hosts.get().stream()
                 .filter(h -> h != host && h.server().isPresent())
                 .noneMatch(h -> h.disk().data().map(MemberData::memberId).equals(member)),

@@ -39,7 +39,7 @@ final class Machine {
 
   private final Simulation sim;
   private final EtcdHost host;
-  private final String name;
+  private String name;
   private final SimDisk.DiskContent diskContent;
   private final long clockOffset;
   private Appliance appliance;
@@ -55,6 +55,8 @@ final class Machine {
   private boolean heals = true;
   private boolean named = true;
   private boolean earlierRelease;
+  private boolean firstRelease;
+  private int boots;
   private int site;
 
   /** One process of the appliance. */
@@ -203,7 +205,7 @@ final class Machine {
             () -> life.alive,
             () -> life.frozenUntil);
     life.gossip.joinLate(gossipNanos);
-    if (earlierRelease) {
+    if (earlierRelease || firstRelease) {
       life.gossip.translate(EarlierRelease::withoutMachine);
     }
     SimDisk disk = new SimDisk(diskContent, host, sim.invariants(), scheduler);
@@ -340,6 +342,21 @@ final class Machine {
     earlierRelease = true;
   }
 
+  boolean runsFirstRelease() {
+    return firstRelease;
+  }
+
+  /** Limits gossip and the owner's record to what 1.0.0 knows of a store's owner. */
+  void runFirstRelease() {
+    sim.world().note("n%d has 1.0.0", node() + 1);
+    firstRelease = true;
+  }
+
+  /** The kernel's boot ID. */
+  String boot() {
+    return node() + "/" + boots;
+  }
+
   /** Sends the appliance a SIGTERM. {@code then} runs when it has stopped, unless it crashes. */
   void shutDown(Runnable then) {
     if (appliance == null) {
@@ -451,6 +468,7 @@ final class Machine {
 
   void powerOff() {
     sim.world().note("n%d power off", node() + 1);
+    boots++;
     crashAppliance();
     killEtcd();
   }
@@ -474,6 +492,12 @@ final class Machine {
     copied = true;
     diskContent.copy(other.diskContent);
     host.disk().copy(other.host.disk());
+  }
+
+  /** Copies the disk and the configured name of another machine. */
+  void cloneOf(Machine other) {
+    copy(other);
+    name = other.name;
   }
 
   /** Damages etcd's data beyond repair. */

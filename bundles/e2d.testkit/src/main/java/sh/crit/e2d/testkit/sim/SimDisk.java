@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
@@ -47,6 +48,11 @@ final class SimDisk implements DataDirectory, StateStore {
 
     boolean promised() {
       return state.founding().current().isPresent() && !committed();
+    }
+
+    /** The cluster in whose place this node has restored a backup by a command; or 0. */
+    long restoredInstead() {
+      return state.founding().current().map(Ballot::instead).orElse(0L);
     }
 
     boolean startsEmpty() {

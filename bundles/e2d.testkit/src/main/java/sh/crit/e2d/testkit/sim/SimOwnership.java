@@ -11,6 +11,7 @@ import sh.crit.e2d.spi.owner.Claimant;
 import sh.crit.e2d.spi.owner.OwnerProtocol;
 import sh.crit.e2d.spi.owner.OwnerRecord;
 import sh.crit.e2d.spi.owner.OwnerStamp;
+import sh.crit.e2d.spi.owner.Party;
 import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /** The real protocol for the ownership of a store, on the models of the store and of a disk. */
@@ -19,54 +20,91 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   private final Machine machine;
   private final SimScheduler scheduler;
   private final OwnerProtocol protocol;
+  private final long listedAt;
   private Optional<OwnerRecord> read = Optional.empty();
 
-  /** The file on a machine's disk. */
-  record Saved(OwnerMemory.Content content, long confirmedUntil) {
-    static final Saved NONE = new Saved(OwnerMemory.Content.NONE, 0);
+  /**
+   * The files on a machine's disk, including the backup bundle's note that the cluster is a copy.
+   */
+  record Saved(OwnerMemory.Content content, long confirmedUntil, boolean copy) {
+    static final Saved NONE = new Saved(OwnerMemory.Content.NONE, 0, false);
   }
 
   SimOwnership(Simulation sim, Machine machine, SimScheduler scheduler) {
     this.sim = sim;
     this.machine = machine;
     this.scheduler = scheduler;
+    this.listedAt = sim.world().now() + sim.store().listingTime();
     this.protocol = new OwnerProtocol(scheduler::nanos, () -> scheduler.wallClock().toEpochMilli());
   }
 
   OwnerParts parts() {
+    sim.store().holdBack(machine.node(), true);
     long ready = sim.world().now() + sim.store().bundleDelay();
     return new OwnerParts(
-        () -> sim.world().now() < ready ? Optional.empty() : Optional.of(this), this, "", "");
+        () -> sim.world().now() < ready ? Optional.empty() : Optional.of(this),
+        this,
+        "",
+        "m" + machine.node(),
+        machine.boot());
   }
 
   @Override
   public StoreStanding turn(Claimant claimant) throws E2dException {
     if (machine.runsEarlierRelease() || sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
+      sim.store().holdBack(machine.node(), false);
       return StoreStanding.VACANT;
     }
+    Claimant me = completed(claimant);
+    StoreStanding standing =
+        sim.world().now() < listedAt && me.intent() != Claimant.Intent.ORDER
+            ? protocol.answer(this, me).orElse(StoreStanding.LISTING)
+            : protocol.turn(this, me);
+    if (me.intent() != Claimant.Intent.PROBE) {
+      remember(me, standing);
+    }
+    return standing;
+  }
+
+  /** Adds what the backup bundle knows. */
+  private Claimant completed(Claimant me) {
     boolean restored =
-        machine
-            .host()
-            .disk()
-            .data()
-            .filter(d -> d.restored() && !sim.store().hasBackupOf(machine.node(), d))
-            .isPresent();
-    return protocol.turn(
-        this,
-        claimant.with(
-            new Claimant.Past(
-                restored,
-                restored,
-                "",
-                claimant.past().servedMillis(),
-                claimant.past().startedMillis())));
+        me.role() == Claimant.Role.SERVING
+            && machine
+                .host()
+                .disk()
+                .data()
+                .filter(d -> d.restored() && !sim.store().hasBackupOf(machine.node(), d))
+                .isPresent();
+    String instead = Party.of(machine.diskContent().restoredInstead(), 0, "").cluster();
+    Claimant.Past past = me.past().withRestore(restored, restored, instead);
+    if (sim.variant().has(Variant.Flaw.TRUSTS_CLUSTER_IDS)) {
+      past = past.with(Claimant.Mark.OLD_MEMBER);
+    }
+    long left =
+        machine.diskContent().owner().copy()
+            ? history().map(OwnerRecord.History::timeline).orElse(1L)
+            : 0;
+    return me.with(past).with(me.party().leaving(left));
+  }
+
+  private void remember(Claimant me, StoreStanding standing) {
+    Saved before = machine.diskContent().owner();
+    boolean owns = standing.verdict() == StoreStanding.Verdict.OWNER;
+    boolean copy = !owns && (before.copy() || standing.finding() == StoreStanding.Finding.COPY);
+    machine.diskContent().owner(new Saved(before.content(), before.confirmedUntil(), copy));
+    boolean undecided =
+        me.role() != Claimant.Role.SERVING
+            || standing.verdict() == StoreStanding.Verdict.ASKING
+            || standing.finding() == StoreStanding.Finding.UNLISTED;
+    sim.store().holdBack(machine.node(), copy || undecided);
   }
 
   @Override
   public Optional<OwnerRecord> read() throws E2dException {
     requireAnswer();
     read = sim.store().owner(machine.node());
-    return read;
+    return machine.runsFirstRelease() ? read.map(EarlierRelease::asFirstRelease) : read;
   }
 
   @Override
@@ -76,6 +114,15 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
 
   @Override
   public void write(OwnerRecord next) throws E2dException {
+    if (!machine.runsFirstRelease()) {
+      replace(next);
+    } else if (!read.map(EarlierRelease::asFirstRelease)
+        .equals(Optional.of(EarlierRelease.asFirstRelease(next)))) {
+      replace(EarlierRelease.asFirstRelease(next));
+    }
+  }
+
+  private void replace(OwnerRecord next) throws E2dException {
     Optional<OwnerRecord> expected = read;
     scheduler.block();
     requireAnswer();
@@ -113,7 +160,11 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
     if (!machine.diskContent().isFull()) {
       machine
           .diskContent()
-          .owner(new Saved(content, confirmed ? sim.world().now() + OwnerStamp.LIFE.toNanos() : 0));
+          .owner(
+              new Saved(
+                  content,
+                  confirmed ? sim.world().now() + OwnerStamp.LIFE.toNanos() : 0,
+                  machine.diskContent().owner().copy()));
     }
   }
 }

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.spi.snapshot.RestoreTime;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /**
@@ -114,6 +115,14 @@ final class SimRestorer implements Restorer {
     prepared = "";
     elsewhere.restores(ballot);
     host.restore(ballot.founders(), ballot.token(), name, store.version(ballot.backup()));
+  }
+
+  /** Only the ownership of a shared store depends on the jump of the term. */
+  @Override
+  public void prepareRecovery(long clusterId, boolean ordered) {
+    if (store.isSharedBetweenSites()) {
+      host.disk().data().ifPresent(data -> data.raiseTerm(RestoreTime.TERM_BUMP));
+    }
   }
 
   @Override

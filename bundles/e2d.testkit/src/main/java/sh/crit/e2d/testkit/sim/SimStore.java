@@ -41,7 +41,10 @@ final class SimStore {
   private final Set<Integer> cutOff = new HashSet<>();
   private boolean failed;
   private long bundleDelay;
+  private long listingTime;
   private boolean asksOwner;
+  private final Set<Integer> heldBack = new HashSet<>();
+  private final Set<Integer> writers = new HashSet<>();
   private int made;
 
   SimStore(boolean configured, boolean apart, boolean verified) {
@@ -91,6 +94,7 @@ final class SimStore {
   void acknowledged(int node, MemberData leader, int index, int writes) {
     if (configured
         && writes % WORTH_KEEPING == 0
+        && !heldBack.contains(node)
         && !cutOff.contains(node)
         && !isKeptApart(node, leader)) {
       keep(node, leader, index);
@@ -99,7 +103,7 @@ final class SimStore {
 
   /** No restore uses such a backup, so the model leaves it out. */
   private boolean isKeptApart(int node, MemberData data) {
-    Party own = Party.of(data.clusterId(), 0, "");
+    Party own = party(data);
     return asksOwner
         && history(node)
             .filter(
@@ -112,6 +116,30 @@ final class SimStore {
   /** From now on only the owner begins a timeline. With a single site, every cluster does. */
   void shareBetweenSites() {
     asksOwner = true;
+  }
+
+  boolean isSharedBetweenSites() {
+    return asksOwner;
+  }
+
+  private Party party(MemberData data) {
+    return Party.of(data.clusterId(), asksOwner ? data.lastTerm() : 0, "");
+  }
+
+  /** Keeps a node's backups out of the history while its cluster may be a copy. */
+  void holdBack(int node, boolean held) {
+    if (held && asksOwner) {
+      heldBack.add(node);
+    } else {
+      heldBack.remove(node);
+    }
+  }
+
+  /** Returns the nodes that have added to the history since the last call. */
+  Set<Integer> takeWriters() {
+    Set<Integer> all = Set.copyOf(writers);
+    writers.clear();
+    return all;
   }
 
   /** Stores the log of a stopped member, unless a backup has as much. */
@@ -147,7 +175,8 @@ final class SimStore {
     Offer offer = new Offer(id, index, data.clusterId(), data.lastTerm(), index, made, verified);
     kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
     versions.put(id, data.version());
-    Party cluster = Party.of(data.clusterId(), 0, "");
+    writers.add(node);
+    Party cluster = party(data);
     Optional<OwnerRecord.History> before = history(node);
     if (before.filter(h -> h.cluster().isSame(cluster)).isEmpty()) {
       histories.put(
@@ -239,5 +268,14 @@ final class SimStore {
 
   void bundleDelay(long nanos) {
     bundleDelay = nanos;
+  }
+
+  /** How many nanoseconds the first listing of an appliance takes. */
+  long listingTime() {
+    return listingTime;
+  }
+
+  void listingTime(long nanos) {
+    listingTime = nanos;
   }
 }

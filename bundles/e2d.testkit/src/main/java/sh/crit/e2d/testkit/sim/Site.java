@@ -6,6 +6,8 @@ import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.spi.owner.OwnerRecord;
+import sh.crit.e2d.spi.owner.Party;
 
 /** Machines that find only each other, and share nothing with another site but the store. */
 final class Site {
@@ -18,10 +20,30 @@ final class Site {
   private long disturbedAt;
 
   Site(Simulation sim, int number) {
-    int size = sim.plan().size();
-    this.sim = sim;
-    this.machines = sim.machines().subList(number * size, (number + 1) * size);
+    this(sim, sim.machines().subList(number * sim.plan().size(), (number + 1) * sim.plan().size()));
     machines.forEach(machine -> machine.site(number));
+  }
+
+  private Site(Simulation sim, List<Machine> machines) {
+    this.sim = sim;
+    this.machines = machines;
+  }
+
+  /** Returns some of its machines, which are switched on and off by themselves from now on. */
+  Site part(int from, int to) {
+    Site part = new Site(sim, machines.subList(from, to));
+    part.on = on;
+    return part;
+  }
+
+  List<Machine> machines() {
+    return machines;
+  }
+
+  /** Sets the clocks of all its machines forward by up to a day. */
+  void setClocks() {
+    long nanos = sim.world().between(0, 86_400 * SECOND);
+    machines.forEach(machine -> machine.diskContent().jump(nanos));
   }
 
   void switchOn() {
@@ -45,7 +67,7 @@ final class Site {
 
   void link(boolean toStore) {
     if (linked != toStore) {
-      sim.world().note("the site of n%d reaches the store: %s", first().node() + 1, toStore);
+      machines.forEach(m -> sim.world().note("n%d reaches the store: %s", m.node() + 1, toStore));
       linked = toStore;
       disturbedAt = sim.world().now();
       machines.forEach(machine -> sim.store().cut(machine.node(), !toStore));
@@ -61,7 +83,16 @@ final class Site {
 
   /** Gives the order that the nodes name. */
   void takeOver() {
-    Order order = new Order(Order.Kind.TAKEOVER, "", "", false);
+    order(Order.Kind.TAKEOVER, "");
+  }
+
+  void recover() {
+    order(Order.Kind.RECOVER, first().configuredName());
+  }
+
+  /** Gives the first node a command, and confirms its plan. */
+  void order(Order.Kind kind, String subject) {
+    Order order = new Order(kind, subject, "", kind.backedUp());
     first().order(order, plan -> first().order(order.confirmed(plan.planId()), done -> {}));
   }
 
@@ -78,8 +109,47 @@ final class Site {
     return on && linked && sim.world().now() - disturbedAt >= nanos;
   }
 
+  boolean isLinked() {
+    return linked;
+  }
+
+  /** Whether the record names this site's cluster and one of its machines. */
+  boolean isRecorded() {
+    return sim.store()
+        .owner(0)
+        .map(OwnerRecord::owner)
+        .filter(owner -> machines.stream().anyMatch(m -> isIn(owner, m)))
+        .isPresent();
+  }
+
+  private static boolean isIn(Party owner, Machine machine) {
+    return owner.machines().containsKey(machine.host().address() + ":2380")
+        && machine
+            .host()
+            .disk()
+            .data()
+            .filter(d -> owner.isSame(Party.of(d.clusterId(), d.lastTerm(), "")))
+            .isPresent();
+  }
+
+  boolean hasQuorum() {
+    return serves() && all(s -> s.seen().cluster().value().isPresent());
+  }
+
+  boolean owns() {
+    return hasQuorum()
+        && finds(
+            s ->
+                s.verdict() == StoreStanding.Verdict.OWNER
+                    && s.finding() == StoreStanding.Finding.NONE);
+  }
+
   boolean hasData() {
     return machines.stream().anyMatch(m -> m.host().disk().data().isPresent());
+  }
+
+  boolean hasAllData() {
+    return machines.stream().allMatch(m -> m.host().disk().data().isPresent());
   }
 
   boolean serves() {

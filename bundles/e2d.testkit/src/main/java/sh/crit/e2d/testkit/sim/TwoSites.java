@@ -9,7 +9,9 @@ import sh.crit.e2d.api.model.StoreStanding;
 
 /**
  * Plays two sites with one store, which are switched on and off and lose their data at random
- * moments. Odd seeds also cut them off from the store, and damage the record of its owner.
+ * moments. Odd seeds also cut them off from the store, and damage the record of its owner. Two
+ * seeds of seven play {@link Forks} instead. Any schedule may have wrong clocks, slow listings and
+ * a member with 1.0.0.
  */
 public final class TwoSites {
   private static final long SECOND = 1_000_000_000L;
@@ -18,7 +20,7 @@ public final class TwoSites {
   private final long seed;
   private final Simulation sim;
   private final List<Site> sites;
-  private final Set<Site> serving = new HashSet<>();
+  private final List<SuccessionGuard> guards;
   private final Set<Site> withData = new HashSet<>();
   private boolean disturbed;
 
@@ -28,15 +30,24 @@ public final class TwoSites {
     ONE_CLUSTER,
     /** The store had failed, so both served, and both said so. */
     BOTH_ALERT,
+    /** A replaced site started without its store, and stopped when the store was back. */
+    STOPPED,
+    /** A clone or a recovered node serves, and the original has kept the store. */
+    COPY_APART,
+    /** The disks were moved, and the cluster owns its store at the new site. */
+    MOVED,
+    /** A recovered node owns the store, and the old majority waits. */
+    RECOVERED,
     /** A site lost its power while it founded its cluster, and waits for its operator. */
     INTERRUPTED
   }
 
   public TwoSites(long seed, Variant variant) {
     this.seed = seed;
-    Plan plan = RestoreElsewhere.planFor(Plan.of(seed, seed % 5 == 0 ? 3 : 1));
+    Plan plan = RestoreElsewhere.planFor(Plan.of(seed, seed % 5 == 0 || recovers() ? 3 : 1));
     sim = new Simulation(new FaultSchedule(plan, FaultKind.MIXED, List.of(), false, 0), variant);
     sites = List.of(new Site(sim, 0), new Site(sim, 1));
+    guards = sites.stream().map(site -> new SuccessionGuard(sim, site, other(site))).toList();
     sim.invariants().consent().useTwoSites();
     sim.store().shareBetweenSites();
     for (SimNetwork.Channel channel : SimNetwork.Channel.values()) {
@@ -44,12 +55,38 @@ public final class TwoSites {
     }
   }
 
+  private boolean recovers() {
+    return seed % 7 == 1;
+  }
+
+  private void drawSetUp() {
+    if (sim.world().chance(0.5)) {
+      sites.forEach(Site::setClocks);
+    }
+    if (sim.world().chance(0.2)) {
+      sim.store().listingTime(sim.world().between(0, 50 * SECOND));
+    }
+    if (sim.plan().size() > 1 && sim.world().chance(0.3)) {
+      sim.machine(2).runFirstRelease();
+    }
+  }
+
   /** Runs the schedule, and throws a {@link Violation} with its last events. */
   public End run() {
     try {
+      drawSetUp();
       sim.writeLater();
       sites.get(0).switchOn();
       await(sim.store()::holds, "the first cluster makes no backup");
+      if (recovers()) {
+        return new Forks(sim).recover(sites.get(0));
+      }
+      if (seed % 7 == 5) {
+        return new Forks(sim).cloneDisks(sites.get(0), sites.get(1));
+      }
+      if (seed % 2 == 1 && sim.world().chance(0.4)) {
+        bootBeforeUplink(sites.get(0));
+      }
       for (int i = 0; i < EVENTS; i++) {
         disturb(sites.get(sim.world().below(2)));
         pass(1 + sim.world().below(sim.world().chance(0.5) ? 15 : 80));
@@ -81,6 +118,33 @@ public final class TwoSites {
     await(sites.get(0)::waitsForOrder, "the former site does not name its successor");
   }
 
+  /**
+   * A site boots without its uplink, before or after its replacement, and sets its clocks when that
+   * is back.
+   */
+  private void bootBeforeUplink(Site site) {
+    disturbed = true;
+    await(site::owns, "the first cluster does not own the store");
+    site.switchOff();
+    site.link(false);
+    pass(30);
+    List<Site> order =
+        sim.world().chance(0.7) ? List.of(other(site), site) : List.of(site, other(site));
+    for (Site next : order) {
+      next.switchOn();
+      await(next::serves, "a site does not start");
+      pass(20);
+    }
+    site.setClocks();
+    site.link(true);
+    pass(30);
+    awaitStops();
+  }
+
+  private void awaitStops() {
+    await(() -> guards.stream().noneMatch(SuccessionGuard::mustStop), "replaced data still serves");
+  }
+
   private void disturb(Site site) {
     int event = sim.world().below(seed % 2 == 0 ? 6 : 10);
     disturbed |= event > 6;
@@ -91,7 +155,11 @@ public final class TwoSites {
       case 5 -> site.loseData();
       case 6 -> site.link(true);
       case 7, 8 -> site.link(false);
-      default -> sim.store().damageOwner(0);
+      default -> {
+        sim.world().note("the record is damaged");
+        sim.store().damageOwner(0);
+        guards.forEach(SuccessionGuard::excuse);
+      }
     }
     if (sim.world().chance(0.5)) {
       other(site).switchOn();
@@ -106,6 +174,7 @@ public final class TwoSites {
     for (int i = 0; i < seconds; i++) {
       sim.world().runUntil(sim.world().now() + SECOND);
       sites.forEach(this::check);
+      guards.forEach(SuccessionGuard::check);
     }
   }
 
@@ -124,15 +193,8 @@ public final class TwoSites {
         1,
         !(restored && ownerAnswers && site.hasAnsweredFor(60 * SECOND)),
         "a site has restored beside an owner that answers");
-    invariants.require(
-        9,
-        !serving.contains(site) || !site.isOn() || site.runs(),
-        "a cluster that served was stopped");
-    serving.removeIf(each -> !each.isOn());
+
     withData.removeIf(each -> !each.hasData());
-    if (site.serves()) {
-      serving.add(site);
-    }
   }
 
   private void await(BooleanSupplier condition, String otherwise) {
@@ -149,24 +211,35 @@ public final class TwoSites {
     if (sim.machines().stream().anyMatch(Machine::committedWithoutData)) {
       return End.INTERRUPTED;
     }
+    awaitStops();
     await(
-        () -> sites.stream().allMatch(site -> site.serves() || site.waitsForOrder()),
-        "a site neither serves nor names the owner");
+        () ->
+            doBothAlert()
+                || (sites.stream().anyMatch(Site::waitsForOrder)
+                    && sites.stream().allMatch(site -> site.serves() || site.waitsForOrder())),
+        "a site neither serves with an alert nor names the owner");
     Optional<Site> waiting = sites.stream().filter(site -> !site.serves()).findFirst();
     if (waiting.isEmpty()) {
-      await(
-          () -> sites.stream().allMatch(site -> site.finds(s -> !s.rival().isEmpty())),
-          "two clusters serve without an alert");
       return End.BOTH_ALERT;
     }
     await(
         () -> disturbed || sites.stream().anyMatch(Site::serves), "both sites wait for each other");
     Site next = waiting.get().serves() ? other(waiting.get()) : waiting.get();
     other(next).switchOff();
+    guards.forEach(SuccessionGuard::excuse);
+    // The command must also reach the nodes that cannot read it in the store.
+    Site rest = next.part(1, sim.plan().size());
+    rest.link(!next.hasAllData() || sim.world().chance(0.5));
     next.takeOver();
+    await(next::serves, "the command does not count for the whole cluster");
+    rest.link(true);
     await(
         () -> next.serves() && next.finds(s -> s.verdict() == StoreStanding.Verdict.OWNER),
         "the order does not end the wait");
-    return End.ONE_CLUSTER;
+    return guards.stream().anyMatch(SuccessionGuard::hasStopped) ? End.STOPPED : End.ONE_CLUSTER;
+  }
+
+  private boolean doBothAlert() {
+    return sites.stream().allMatch(site -> site.serves() && site.finds(s -> !s.rival().isEmpty()));
   }
 }

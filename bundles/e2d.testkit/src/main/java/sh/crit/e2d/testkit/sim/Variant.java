@@ -38,6 +38,8 @@ public record Variant(
     STARTS_UNASKED,
     /** The store does not learn of restores. */
     HIDES_RESTORES,
+    /** Every cluster with the owner's ID counts as the owner. */
+    TRUSTS_CLUSTER_IDS,
     /** An etcd whose node does not run is taken for an empty machine. */
     OVERLOOKS_ETCDS,
     /** The permit to start etcd first is never withdrawn. */

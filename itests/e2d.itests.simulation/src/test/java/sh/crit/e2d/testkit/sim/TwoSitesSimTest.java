@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.LongStream;
@@ -48,8 +49,9 @@ class TwoSitesSimTest {
     }
     assertTrue(
         count < 100
-            || (ends.get(TwoSites.End.ONE_CLUSTER) * 2 > count
-                && ends.containsKey(TwoSites.End.BOTH_ALERT)),
+            || (ends.get(TwoSites.End.ONE_CLUSTER) * 3 > count
+                && ends.keySet()
+                    .containsAll(EnumSet.complementOf(EnumSet.of(TwoSites.End.INTERRUPTED)))),
         report::toString);
   }
 
@@ -76,5 +78,14 @@ class TwoSitesSimTest {
         assertThrows(
             Violation.class, () -> new TwoSites(2, Variant.of(Variant.Flaw.HIDES_RESTORES)).run());
     assertEquals(1, found.invariant(), found::getMessage);
+  }
+
+  @Test
+  void catchesACloneThatCountsAsTheOwner() {
+    Violation found =
+        assertThrows(
+            Violation.class,
+            () -> new TwoSites(12, Variant.of(Variant.Flaw.TRUSTS_CLUSTER_IDS)).run());
+    assertEquals(23, found.invariant(), found::getMessage);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +16,8 @@ import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
@@ -213,5 +216,30 @@ class RecoverOrderTest {
     bench.heard("n2", 2, LATELY, true, data(2, 0, 3));
 
     assertTrue(refusal().contains("the cluster has a quorum, so nothing is lost"));
+  }
+
+  @Test
+  void refusesIfAQuorumAnswersAtTheConfirmation() {
+    bench.backupUrl = "s3://bucket/etcd";
+    Iterator<Verdict> answers =
+        List.of(Verdict.ASKING, Verdict.FREE, Verdict.ASKING, Verdict.TAKEN).iterator();
+    bench.probes = claimant -> StoreStanding.of(answers.next(), "cluster c1");
+
+    String why = refusal();
+
+    assertTrue(why.contains("a member has answered") && !why.contains("--without-backup"), why);
+  }
+
+  @Test
+  void planSaysThatNobodyCanBeAsked() throws Exception {
+    bench.backupUrl = "s3://bucket/etcd";
+    bench.probes =
+        claimant -> {
+          throw new E2dException(ErrorCode.UNREACHABLE, "test", "store", "no route");
+        };
+
+    String plan = String.join("\n", bench.plan(Order.Kind.RECOVER, "n1"));
+
+    assertTrue(plan.contains("cannot be asked through a backup store (no route)"), plan);
   }
 }

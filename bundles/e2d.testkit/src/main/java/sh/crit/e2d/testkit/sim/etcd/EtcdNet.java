@@ -85,7 +85,7 @@ public final class EtcdNet {
 
   void send(EtcdServer from, String peerUrl, long to, RaftMessage message) {
     Optional<EtcdHost> host = byPeerUrl(peerUrl);
-    if (host.flatMap(EtcdHost::booted).filter(s -> s.memberId() == to).isEmpty()) {
+    if (reachable(from.node(), peerUrl).filter(s -> s.memberId() == to).isEmpty()) {
       host =
           connectedFromElsewhere(from, to)
               .map(s -> hosts.get(s.node()))

@@ -180,6 +180,11 @@ public final class MemberData {
     commit = lastIndex();
   }
 
+  /** Raises the term, as a recovery does that may lose writes. */
+  public void raiseTerm(long by) {
+    term += by;
+  }
+
   /** Returns a copy of the log. */
   public List<RaftEntry> entries() {
     return List.copyOf(log);
