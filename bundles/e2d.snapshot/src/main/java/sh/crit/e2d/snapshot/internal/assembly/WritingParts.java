@@ -91,7 +91,15 @@ final class WritingParts {
         recording.map(
             loop ->
                 new RecordingCheck(
-                    settings, known, member, store.chunks, duty, loop, scheduler::report, timing));
+                    settings,
+                    known,
+                    member,
+                    store.chunks,
+                    store.history,
+                    duty,
+                    loop,
+                    scheduler::report,
+                    timing));
   }
 
   private MajorityCheck majority() {

@@ -52,6 +52,7 @@ public final class CompanionHistory implements HistoryWitness {
    * @param leftAt its last revision since, until it reached that of the timeline
    * @param leftTerm its term at that revision
    * @param members those with which it has continued, without those that it had when it left
+   * @param leftHead the last backup of that timeline then; null if there is none, or from 1.0.0
    */
   private record Known(
       String cluster,
@@ -59,8 +60,9 @@ public final class CompanionHistory implements HistoryWitness {
       String left,
       long leftAt,
       long leftTerm,
-      Set<Long> members) {
-    static final Known NONE = new Known("", "", "", 0, 0, Set.of());
+      Set<Long> members,
+      String leftHead) {
+    static final Known NONE = new Known("", "", "", 0, 0, Set.of(), null);
 
     Known {
       Stream.of(cluster, continued, left, members).forEach(Objects::requireNonNull);
@@ -86,6 +88,9 @@ public final class CompanionHistory implements HistoryWitness {
   public Set<Evidence> examine(Listing listing, Party cluster, boolean reported)
       throws E2dException {
     seen = member.origin();
+    if (isOfAnotherStore(listing)) {
+      saved.set(Known.NONE);
+    }
     if (reported && !hasDivergedFrom(listing.head().orElseThrow())) {
       note(listing.head().orElseThrow(), seen);
     }
@@ -112,14 +117,15 @@ public final class CompanionHistory implements HistoryWitness {
               known().left(),
               known().leftAt(),
               known().leftTerm(),
-              known().members()));
+              known().members(),
+              known().leftHead()));
     } else if (decided instanceof HistoryRelation.Diverged) {
       note(head.get(), seen);
     } else if (!(decided instanceof HistoryRelation.Unknown)) {
       // A wiped founder may be read for a moment before the changes show that it has gone back.
       Set<Long> now = members();
       Set<Long> members = known().members().containsAll(now) ? known().members() : now;
-      saved.set(new Known(id, timeline(head.get()), "", 0, 0, members));
+      saved.set(new Known(id, timeline(head.get()), "", 0, 0, members, null));
     }
     return seen.party()
         .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
@@ -147,6 +153,19 @@ public final class CompanionHistory implements HistoryWitness {
     return "e2d snapshot export " + state + " --file FILE";
   }
 
+  /** A new or emptied store numbers its timelines from the beginning. */
+  private boolean isOfAnotherStore(Listing listing) {
+    String head = known().leftHead();
+    return head != null
+        && listing.entry(head).isEmpty()
+        && listing.entries().stream()
+            .map(Entry::origin)
+            .noneMatch(
+                o ->
+                    o.timeline().diverged()
+                        && known().left().startsWith(HexId.format(o.clusterId()) + "/"));
+  }
+
   private boolean hasDivergedFrom(Entry head) {
     return known().left().equals(timeline(head));
   }
@@ -164,7 +183,8 @@ public final class CompanionHistory implements HistoryWitness {
               timeline(head),
               now.revision(),
               now.term(),
-              missing));
+              missing,
+              head.id()));
     }
   }
 
@@ -201,7 +221,8 @@ public final class CompanionHistory implements HistoryWitness {
 
   /** A hash holds up etcd's writes, and other data comes only with another term or member. */
   private OwnMember.Lineage lineage(Entry head, Origin now) throws E2dException {
-    List<Object> at = List.of(timeline(head), now.term(), member.endpoint(), known().left());
+    List<Object> at =
+        List.of(timeline(head), now.term(), now.etcdVersion(), member.endpoint(), known().left());
     if (!at.equals(comparedAt)) {
       compared = member.lineage(head, now.etcdVersion());
       comparedAt = at;

@@ -15,6 +15,7 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.owner.Claimant;
 import sh.crit.e2d.spi.owner.Party;
 
@@ -85,6 +86,18 @@ public final class HistoryTracker {
     if (!backup.origin().timeline().diverged()) {
       reported = backup.origin().timeline().number();
       clusterId = backup.origin().clusterId();
+    }
+  }
+
+  /** Reports a listing in which another node's backup may show a rollback. */
+  public void reportListing(Listing listing, EtcdCluster.MemberStatus now) {
+    Party cluster = Party.of(now.clusterId(), now.term(), "");
+    // Before its first turn, a node does not know which backups are those of its members.
+    boolean informed = listing.viewpoint().clusterId() == now.clusterId();
+    if (informed
+        && head(listing, cluster) == Head.SAME_ID
+        && witness.hasOwnRollback(listing, cluster)) {
+      reportRollback(listing.head().orElseThrow());
     }
   }
 

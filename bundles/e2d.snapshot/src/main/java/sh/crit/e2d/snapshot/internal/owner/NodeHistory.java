@@ -65,14 +65,21 @@ public final class NodeHistory implements HistoryWitness {
         evidence.add(Evidence.DATA_REPLACED);
       }
     }
-    listing
+    if (hasOwnRollback(listing, cluster)) {
+      evidence.add(Evidence.OWN_DIVERGED_BACKUP);
+    }
+    return evidence;
+  }
+
+  @Override
+  public boolean hasOwnRollback(Listing listing, Party cluster) {
+    return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
         .filter(e -> !e.time().isBefore(listing.head().orElseThrow().time()))
         .map(e -> e.origin().party())
         .filter(maker -> maker.isSame(cluster) && maker.term() <= cluster.term())
-        .ifPresent(any -> evidence.add(Evidence.OWN_DIVERGED_BACKUP));
-    return evidence;
+        .isPresent();
   }
 
   /** A rolled-back cluster stays the owner, because nobody may restore it while it serves. */

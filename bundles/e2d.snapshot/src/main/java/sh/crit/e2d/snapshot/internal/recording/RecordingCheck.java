@@ -19,6 +19,7 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.owner.HistoryTracker;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -71,6 +72,7 @@ public final class RecordingCheck implements AutoCloseable {
   private final OwnMember member;
   private final ChunkStore chunks;
   private final BackupStatus status;
+  private final HistoryTracker history;
   private final BackupDuty duty;
   private final RecordingLoop recording;
   private final Consumer<BackupCause> request;
@@ -117,6 +119,7 @@ public final class RecordingCheck implements AutoCloseable {
       KnownStore known,
       OwnMember member,
       ChunkStore chunks,
+      HistoryTracker history,
       BackupDuty duty,
       RecordingLoop recording,
       Consumer<BackupCause> request,
@@ -127,6 +130,7 @@ public final class RecordingCheck implements AutoCloseable {
     this.member = member;
     this.chunks = chunks;
     this.status = known.status();
+    this.history = history;
     this.duty = duty;
     this.recording = recording;
     this.request = request;
@@ -188,6 +192,7 @@ public final class RecordingCheck implements AutoCloseable {
   private void compareWithStore(MemberStatus now, Awaited due) {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.listing();
+      history.reportListing(listing, now);
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
       if (duty.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
         found(now, due, reach);

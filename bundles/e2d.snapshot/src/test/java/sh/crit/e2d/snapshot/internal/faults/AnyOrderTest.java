@@ -182,7 +182,9 @@ class AnyOrderTest {
               .on(Map.of("n0", "", "n1", "", "n2", ""));
       Map<String, String> present = new HashMap<>(party.machines());
       present.replaceAll((address, id) -> party.cluster());
-      Claimant.Place place = new Claimant.Place(name, "", present, Set.of(), Duration.ofMinutes(5));
+      Claimant.Place place =
+          new Claimant.Place(
+              name, "", present, Set.of(), Duration.ofMinutes(5), "boot", party.machines());
       try {
         machines
             .get(i)

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
+import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -131,16 +132,83 @@ class StoreOwnerTest {
   }
 
   @Test
-  void aReplacedClusterStartsOnlyIfItsSuccessorIsSilent() throws Exception {
-    Bench next = successor();
-    assertEquals(Verdict.TAKEN, first.settle(first.node(), DOWN));
+  void aReplacedClusterDoesNotStartEvenIfItsSuccessorIsSilent() throws Exception {
+    successor();
     first.timing.duringPause = () -> {};
-    BackupNode back = first.node();
-    assertEquals(Verdict.OWNER, first.settle(back, DOWN));
-    assertTrue(
-        back.warnings().toString().contains("in place of cluster c2"), back.warnings()::toString);
-    first.timing.duringPause = () -> first.turn(back, SERVING);
-    assertEquals(Verdict.TAKEN, next.settle(next.node(), DOWN));
+    assertEquals(Verdict.TAKEN, first.settle(first.node(), DOWN));
+  }
+
+  @Test
+  void theRecordIsAnsweredBeforeTheBackupsAreListed() throws Exception {
+    Bench second = first.beside("n2", 0);
+    BackupNode empty = second.node();
+    second.turn(empty, EMPTY);
+    first.backup(owner, 101);
+    first.takesTurns = true;
+    first.retention = new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
+    BackupNode rebooted = first.node();
+
+    assertEquals(Verdict.OWNER, first.turn(rebooted, DOWN));
+    assertEquals(Verdict.TAKEN, second.turn(empty, EMPTY));
+    assertEquals(0, rebooted.service().prune(true).size());
+
+    first.timing.pass(Duration.ofSeconds(1));
+    assertEquals(1, rebooted.service().prune(true).size());
+  }
+
+  @Test
+  void withoutARecordAStartWaitsForTheListing() throws Exception {
+    Files.delete(record);
+    first.takesTurns = true;
+    BackupNode rebooted = first.node();
+    assertEquals(Verdict.ASKING, first.turn(rebooted, DOWN));
+    first.timing.pass(Duration.ZERO);
+    assertEquals(Verdict.OWNER, first.turn(rebooted, DOWN));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCloneGetsTheStoreOnlyByACommand(boolean emptied) throws Exception {
+    String stored = newest();
+    Bench clone = first.beside("n2", 0xc1);
+    clone.etcd.revision = 100;
+    first.timing.duringPause = () -> first.turn(owner, SERVING);
+    assertEquals(Verdict.APART, clone.settle(clone.node(), SERVING));
+
+    first.timing.duringPause = () -> {};
+    BackupNode restarted = clone.node();
+    assertEquals(Verdict.APART, clone.settle(restarted, SERVING));
+    clone.backup(restarted, 200);
+    assertEquals(stored, newest());
+    assertTrue(restarted.service().state().problem().contains("is a clone"));
+
+    if (emptied) {
+      FileTree.delete(first.history());
+      Files.delete(first.newest());
+    }
+    assertEquals(restarted.service().make(true, line -> {}).id(), newest());
+    assertEquals(clone.backup(restarted, 201).id(), newest());
+    assertEquals("", restarted.service().state().problem());
+  }
+
+  @Test
+  void aMovedClusterContinuesAfterSilence() throws Exception {
+    Bench moved = first.beside("n2", 0xc1);
+    BackupNode node = moved.node();
+    assertEquals(Verdict.ASKING, moved.turn(node, SERVING));
+    assertEquals(moved.backup(node, 101).id(), newest());
+  }
+
+  @Test
+  void theOwnerDeletesTheBackupsOfAnotherClusterOnlyAfterAMonth() throws Exception {
+    Bench other = first.beside("n2", 0xc2);
+    String id = other.backup(other.node(), 5).id();
+    first.retention = new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
+    BackupNode node = first.node();
+    first.backup(node, 101);
+    assertEquals(2, node.service().list().size());
+    first.timing.pass(Duration.ofDays(30));
+    assertEquals(id, node.service().prune(false).get(0).id());
   }
 
   @Test
@@ -148,7 +216,7 @@ class StoreOwnerTest {
     Bench recovered = first.beside("n2", 0xc1);
     recovered.etcd.term += RestoreTime.TERM_BUMP;
     BackupNode node = recovered.node();
-    assertEquals(Verdict.OWNER, recovered.turn(node, SERVING));
+    assertEquals(Verdict.OWNER, recovered.settle(node, SERVING));
     first.timing.duringPause = () -> recovered.turn(node, DOWN);
     assertEquals(Verdict.TAKEN, first.settle(first.node(), DOWN));
   }

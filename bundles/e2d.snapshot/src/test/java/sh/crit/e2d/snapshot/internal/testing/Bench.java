@@ -164,7 +164,13 @@ public final class Bench {
             .on(Map.of(name, ""));
     Claimant.Place place =
         new Claimant.Place(
-            name, fingerprint, Map.of(name, party.cluster()), Set.of(), Duration.ofMinutes(5));
+            name,
+            fingerprint,
+            Map.of(name, party.cluster()),
+            Set.of(),
+            Duration.ofMinutes(5),
+            "boot",
+            Map.of(name, fingerprint));
     try {
       return node.ownership()
           .turn(new Claimant(party, role, Claimant.Intent.CLAIM, place, Claimant.Past.NONE))
