@@ -100,7 +100,7 @@ final class BrainPurity {
     return CodeBase.bundleOf(type).filter("brain"::equals).isPresent();
   }
 
-  private static ArchCondition<JavaClass> decideFromTheirArgumentsAlone() {
+  static ArchCondition<JavaClass> decideFromTheirArgumentsAlone() {
     return new ArchCondition<>("decide from their arguments alone") {
       @Override
       public void check(JavaClass item, ConditionEvents events) {

@@ -11,7 +11,7 @@ public sealed interface HistoryRelation {
   /** The history is that of another cluster, or of this one before a recovery. */
   record AnotherCluster() implements HistoryRelation {}
 
-  /** The node cannot tell yet, so it adds nothing to the history and deletes nothing. */
+  /** The node cannot tell yet, so it leaves the history as it is. */
   record Unknown() implements HistoryRelation {}
 
   /** Why a cluster has diverged. */
