@@ -40,9 +40,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
 
   /** What a node has saved, or has heard from the other members. */
   public enum Mark {
-    /**
-     * Its data directory was last used with this store at another address or on another machine.
-     */
+    /** Its data comes from another address or machine, and has not owned the store since. */
     MOVED,
     /** Another member knows that the cluster is a copy. */
     COPY,

@@ -10,6 +10,9 @@ import sh.crit.e2d.spi.owner.OwnerRecord.Reason;
 
 /** Decides who owns a store, and whether a node's cluster may serve. It is a pure function. */
 record OwnerRule(OwnerRecord record, Claimant me) {
+  /** Lower numbers belong to backups that were written without a timeline. */
+  private static final long FIRST_TIMELINE = 2;
+
   /** What has come of asking the owner. */
   enum Answer {
     PENDING,
@@ -146,7 +149,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
    * nobody's successor: it is a copy or a standby of the cluster whose data it got.
    */
   private boolean hasSuccessorServed() {
-    boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= 1;
+    boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= FIRST_TIMELINE;
     return !first
         && Stream.concat(
                 Stream.of(record.owner()),

@@ -37,7 +37,7 @@ class OwnerProtocolTest {
 
   private static final class Store implements OwnerProtocol.Ledger {
     Optional<OwnerRecord> record = Optional.empty();
-    OwnerRecord.History history = new OwnerRecord.History(Party.of(0xc1, 1, ""), 1, List.of());
+    OwnerRecord.History history = new OwnerRecord.History(Party.of(0xc1, 1, ""), 2, List.of());
 
     @Override
     public Optional<OwnerRecord> read() {
@@ -218,7 +218,7 @@ class OwnerProtocolTest {
   void aCopyDoesNotReplaceItsOriginal() {
     store.record = Optional.empty();
     store.history =
-        new OwnerRecord.History(Party.of(0xc2, 1, ""), 1, List.of(Party.of(0xc1, 0, "")));
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 2, List.of(Party.of(0xc1, 0, "")));
     original.role = Role.DOWN;
     assertEquals(Verdict.OWNER, original.ask().verdict());
   }
@@ -242,7 +242,7 @@ class OwnerProtocolTest {
   @Test
   void anUndatedSuccessorStopsOnlyAStartOnTheRecordAlone() {
     store.history =
-        new OwnerRecord.History(Party.of(0xc2, 1, ""), 2, List.of(Party.of(0xc1, 0, "")));
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
     original.past = new Past(false, false, "", 0, millis);
     original.turn();
     new Node(0xc2, "y").turn();

@@ -183,7 +183,7 @@ final class SimStore {
           place(node),
           new OwnerRecord.History(
               cluster,
-              before.map(h -> h.timeline() + 1).orElse(1L),
+              before.map(h -> h.timeline() + 1).orElse(2L),
               before
                   .filter(any -> data.restored() && backupsOf(node, data).count() == 1)
                   .map(OwnerRecord.History::cluster)

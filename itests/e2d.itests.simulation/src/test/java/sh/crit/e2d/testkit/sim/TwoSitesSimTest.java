@@ -88,4 +88,9 @@ class TwoSitesSimTest {
             () -> new TwoSites(12, Variant.of(Variant.Flaw.TRUSTS_CLUSTER_IDS)).run());
     assertEquals(23, found.invariant(), found::getMessage);
   }
+
+  @Test
+  void aNewMemberOfACloneDoesNotRewriteALostRecord() {
+    assertEquals(TwoSites.End.COPY_APART, new TwoSites(355, Variant.REAL).run());
+  }
 }

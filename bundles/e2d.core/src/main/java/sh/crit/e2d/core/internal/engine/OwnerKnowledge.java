@@ -24,6 +24,9 @@ import sh.crit.e2d.spi.owner.Claimant.Mark;
  * @param outdated whether this node has found that it started after the replacement
  */
 record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
+  /** The home of a new member until the store confirms it, because it may have joined a clone. */
+  private static final String JOINED = "joined";
+
   static OwnerKnowledge of(Content saved) {
     return new OwnerKnowledge(saved, false, false);
   }
@@ -43,6 +46,23 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
 
   boolean isUnchecked() {
     return saved.startedMillis() != 0;
+  }
+
+  /** For another store or other data. A clone that restores in place is still a clone. */
+  OwnerKnowledge startingOver(String store, long cluster) {
+    boolean keepsHome =
+        store.equals(saved.store())
+            && cluster != 0
+            && (saved.cluster() != 0 || saved.home().equals(JOINED));
+    return of(Content.of(store, cluster, keepsHome ? saved.home() : ""));
+  }
+
+  OwnerKnowledge joining() {
+    return at(JOINED);
+  }
+
+  OwnerKnowledge at(String home) {
+    return with(saved.servedAt(home, saved.outranked()));
   }
 
   /** After a turn in the store. */
@@ -122,8 +142,11 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     return nodes.quorum().isPresent() ? with(saved.withSuccessor("", false)) : this;
   }
 
-  /** While the cluster serves as the owner. */
-  OwnerKnowledge servingAt(String home, MemberNodes nodes) {
+  /** While the cluster has a quorum. */
+  OwnerKnowledge servingAt(String home, MemberNodes nodes, StoreStanding standing) {
+    if (!isOwner(standing)) {
+      return standing.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
+    }
     return with(
         saved.servedAt(
             home,

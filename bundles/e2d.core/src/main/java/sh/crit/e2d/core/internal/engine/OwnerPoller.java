@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.StoreStanding.Finding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
 import sh.crit.e2d.spi.owner.Claimant;
@@ -101,20 +102,17 @@ final class OwnerPoller {
         .orElse(known.saved().cluster());
   }
 
-  /**
-   * Starts over with another store or other data. A clone that restores in place is still a clone.
-   */
+  /** Starts over with another store or other data. */
   private void follow(EngineConfig config, long cluster) {
     String store =
         config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
     Content before = known.saved();
     if (!store.equals(before.store()) || cluster != before.cluster()) {
-      boolean inPlace = store.equals(before.store()) && cluster != 0 && before.cluster() != 0;
-      known = OwnerKnowledge.of(Content.of(store, cluster, inPlace ? before.home() : ""));
+      known = known.startingOver(store, cluster);
       forget();
     }
     if (!store.isEmpty() && known.saved().home().isEmpty()) {
-      known = OwnerKnowledge.of(known.saved().servedAt(parts.home(config.peerUrl()), Set.of()));
+      known = known.at(parts.home(config.peerUrl()));
     }
   }
 
@@ -149,6 +147,9 @@ final class OwnerPoller {
   void poll(EngineConfig config, EngineState at) {
     if (known.saved().cluster() == 0 && at.seen().cluster().value().isPresent()) {
       forget();
+      if (at.decision().step().filter(Step.Join.class::isInstance).isPresent()) {
+        known = known.joining();
+      }
     } else if (!known.saved().store().isEmpty()) {
       MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
       noteStart(at, nodes);
@@ -190,8 +191,8 @@ final class OwnerPoller {
     }
     if (nodes.quorum().isPresent()) {
       endTakeover();
-      if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
-        known = known.servingAt(parts.home(config.peerUrl()), nodes);
+      if (standing.isPresent()) {
+        known = known.servingAt(parts.home(config.peerUrl()), nodes, standing.get());
       }
     }
   }
