@@ -112,7 +112,7 @@ public final class DiskRounds implements AutoCloseable {
   private Optional<StoreBudget> budget(StoreFolder folder) {
     BackupView newest = status.state(timing.instant(), true).newest();
     if (newest != null && newest.size() > 0) {
-      folder.expect((long) ((double) disks.database() * newest.storedSize() / newest.size()));
+      folder.expect((long) ((double) disks.snapshot() * newest.storedSize() / newest.size()));
     } else {
       // The size of the database would overstate a compressed backup, and cost history.
       folder.expect(folder.published());

@@ -37,6 +37,13 @@ public final class LocalDisks {
     return Math.max(database, settings.database().toFile().length());
   }
 
+  /**
+   * The size of a snapshot. The database's file is up to 16 MiB larger, because etcd preallocates.
+   */
+  public long snapshot() {
+    return database > 0 ? database : database();
+  }
+
   /** Asks the member for the size of its database, and returns whether it has answered. */
   public boolean askMember() {
     try {
