@@ -92,6 +92,12 @@ final class StoreParts {
     return new Recorder.Sources(store, chains, chunks, parts.changes(), member);
   }
 
+  /** For marks on backups, because a clone's members have the IDs of the original's. */
+  Catalog openIdentified() throws E2dException {
+    history.requireKnown(known.url());
+    return known.open();
+  }
+
   /** The last writes of a lost cluster may use the space that is kept for etcd. */
   Catalog openUnreserved() throws E2dException {
     Stores stores = parts.stores().countedBy(traffic.own());

@@ -107,7 +107,7 @@ final class WritingParts {
         () -> Optional.ofNullable(comparison.get()),
         new PendingMarks(settings.files().contradicted(), member::mayHaveLed),
         member,
-        known::open,
+        store::openIdentified,
         work -> timing.once(Duration.ZERO, "the comparison after a backup", work));
   }
 

@@ -29,16 +29,17 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
   public Lineage compare(Catalog catalog, Listing listing, Chain chain) throws E2dException {
+    boolean sameEnd = false;
     try {
       Optional<Chain> recorded =
           chain.leads()
               ? Optional.of(chain)
               : new ChainEnds(sources).previous(catalog, listing, chain.base());
       Lineage found = recorded.isEmpty() ? Lineage.UNKNOWN : compareEnd(catalog, recorded.get());
-      if (found == Lineage.OTHER
-          || (found == Lineage.SAME && recorded.get().reach() >= chain.reach())) {
+      if (found == Lineage.OTHER) {
         return found;
       }
+      sameEnd = found == Lineage.SAME && recorded.get().reach() >= chain.reach();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.CANCELLED
           || (e.code() == ErrorCode.UNREACHABLE && !Failures.isOfEtcd(e))) {
@@ -46,7 +47,9 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
       }
       LOG.debug("the last recorded change is not compared with the member", e);
     }
-    return sources.member().lineage(chain.base(), sources.member().status().version());
+    // A client may have repeated its last write.
+    Lineage hashed = sources.member().lineage(chain.base(), sources.member().status().version());
+    return hashed == Lineage.UNKNOWN && sameEnd ? Lineage.SAME : hashed;
   }
 
   private Lineage compareEnd(Catalog catalog, Chain chain) throws E2dException {

@@ -264,6 +264,10 @@ public final class Recorder {
       return;
     }
     try (Catalog catalog = sources.store().open()) {
+      if (catalog.viewpoint().disowns(watch.restorable().base())) {
+        endSession();
+        return;
+      }
       if (watch.isDue()) {
         String base = watch.restorable().base().id();
         if (catalog.store().find(catalog.names().sidecar(base)).isEmpty()) {
@@ -272,13 +276,7 @@ public final class Recorder {
           return;
         }
         watch.store(catalog);
-        takesOver = false;
-        requests.endPause();
-        // A store may be readable and still take nothing, so only a stored change ends a problem.
-        if (!lastProblem.isEmpty()) {
-          LOG.info("changes are recorded again");
-          lastProblem = "";
-        }
+        noteStored();
       }
       report(watch.restorable());
       if (search && !choice.follow(catalog, watch)) {
@@ -316,6 +314,16 @@ public final class Recorder {
         report(watch.restorable());
       }
       throw e;
+    }
+  }
+
+  /** A store may be readable and still take nothing, so only a stored change ends a problem. */
+  private void noteStored() {
+    takesOver = false;
+    requests.endPause();
+    if (!lastProblem.isEmpty()) {
+      LOG.info("changes are recorded again");
+      lastProblem = "";
     }
   }
 

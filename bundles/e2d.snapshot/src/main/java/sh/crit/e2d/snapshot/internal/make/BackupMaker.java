@@ -160,15 +160,16 @@ public final class BackupMaker {
     long stored = chain.map(Chain::reach).orElse(own.map(e -> e.origin().revision()).orElse(0L));
     Origin now = upToDate(catalog, stored);
     Optional<BackupNeed.Last> last =
-        usable(own).map(e -> new BackupNeed.Last(e, chain, rollback.keys(e, now)));
+        own.filter(e -> e.verified().isPresent())
+            .map(e -> new BackupNeed.Last(e, chain, rollback.keys(e, now)));
     long kept = RecoveredRevision.since(own, now, settings.files());
-    boolean otherKeys =
-        last.isPresent()
-            && rollback.contradicts(catalog, before, last.get(), now, task.doubtsChanges())
-            && !majority.isUnconfirmable(own.get(), source.memberId());
-    boolean rolledBack = (kept < stored || otherKeys) && !majority.findsDifference();
+    boolean contradicts = last.isPresent() && contradicts(catalog, before, last.get(), now, task);
+    boolean rolledBack = (kept < stored || contradicts) && !majority.findsDifference();
     Timeline timeline = timeline(before, task, now, rolledBack);
-    last = last.filter(l -> l.backup().origin().timeline().equals(timeline));
+    Optional<String> keyId = writer.keyId();
+    last =
+        last.filter(
+            l -> isUsable(l.backup(), keyId) && l.backup().origin().timeline().equals(timeline));
     Optional<BackupCause> due = need.due(task.cause(), catalog, before, last, now);
     due.ifPresent(cause -> LOG.info("a full backup is due, because {}", cause.reason()));
     boolean fresh = due.isPresent();
@@ -190,6 +191,13 @@ public final class BackupMaker {
         chain.filter(c -> !fresh && stored < now.revision()).flatMap(c -> c.time(stored));
     return new Made(
         entry, fresh, publish(catalog, task.replaces(), progress), incident, storedUntil);
+  }
+
+  private boolean contradicts(
+      Catalog catalog, Listing before, BackupNeed.Last last, Origin now, Task task)
+      throws E2dException {
+    return rollback.contradicts(catalog, before, last, now, task.doubtsChanges())
+        && !majority.isUnconfirmable(last.backup(), task.source().memberId());
   }
 
   /** Only an order or a recovery puts older data in place of what is stored. */
@@ -309,11 +317,6 @@ public final class BackupMaker {
         ("%s: has revision %s of this cluster, but this member is only at %s, without a quorum"
                 + " that could confirm its state")
             .formatted(url, stored, now.revision()));
-  }
-
-  private Optional<Entry> usable(Optional<Entry> own) throws E2dException {
-    Optional<String> keyId = writer.keyId();
-    return own.filter(e -> isUsable(e, keyId));
   }
 
   /** Whether the backup is verified and in the configured format. If not, a new one is made. */

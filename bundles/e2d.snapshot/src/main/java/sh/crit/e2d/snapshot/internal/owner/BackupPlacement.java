@@ -59,15 +59,13 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       confirm(catalog, listing, now, marker);
       return history().continues() ? Side.CONTINUES : Side.DIVERGED;
     }
-    if (ordered && history().witness().isClone()) {
-      // The clone must not append to the timeline of its original when it gets the store.
-      listing
-          .head()
-          .filter(head -> head.origin().party().isSame(now.party()))
-          .ifPresent(history()::reportRollback);
-    }
+    boolean wasClone = history().witness().isClone();
     if (settle(catalog, listing, now, ordered, marker) != Verdict.OWNER) {
       return Side.DIVERGED;
+    }
+    if (ordered && wasClone && history().continues()) {
+      // The clone must not append to the timeline of its original.
+      history().reportRollback(listing.head().orElseThrow());
     }
     return history().continues() ? Side.CONTINUES : Side.BEGINS;
   }

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.owner;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
@@ -33,6 +34,7 @@ public final class HistoryTracker {
   private long clusterId;
   private Claimant.Place place = Claimant.Place.UNKNOWN;
   private boolean claimed;
+  private boolean reviewed;
 
   /** The timeline of a rollback that the witness has not been told of yet; 0 for none. */
   private long reported;
@@ -42,8 +44,7 @@ public final class HistoryTracker {
    */
   public HistoryTracker(HistoryWitness witness, boolean takesTurns) {
     this.witness = witness;
-    Identity unread = takesTurns ? Identity.PENDING : Identity.SETTLED;
-    this.identity = witness.isClone() ? Identity.CLONE : unread;
+    this.identity = takesTurns ? Identity.PENDING : Identity.SETTLED;
   }
 
   public HistoryWitness witness() {
@@ -66,6 +67,13 @@ public final class HistoryTracker {
 
   public boolean isUnknown() {
     return relation() instanceof HistoryRelation.Unknown;
+  }
+
+  public void requireKnown(String url) throws E2dException {
+    if (isUnknown()) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW, "snapshot.owner", url, url + ": its owner is not known yet");
+    }
   }
 
   public synchronized Viewpoint viewpoint() {
@@ -117,7 +125,12 @@ public final class HistoryTracker {
   void reportStanding(Listing listing, Claimant me, StoreStanding standing) throws E2dException {
     boolean wasClone = relation().is(Reason.CLONE);
     synchronized (this) {
-      identity = HistoryRule.identity(identity, standing, me.role() == Claimant.Role.SERVING);
+      boolean bootstraps = me.role() == Claimant.Role.EMPTY && listing.nothing();
+      identity =
+          HistoryRule.identity(
+              bootstraps ? Identity.PENDING : identity,
+              standing,
+              me.role() == Claimant.Role.SERVING);
       claimed = standing.verdict() == StoreStanding.Verdict.OWNER;
     }
     if (wasClone != relation().is(Reason.CLONE)) {
@@ -131,7 +144,11 @@ public final class HistoryTracker {
    */
   Party review(Listing listing, Party cluster) throws E2dException {
     long report;
+    boolean savedClone = witness.isClone();
     synchronized (this) {
+      // A saved clone counts only once its own backups can be told from those of its original.
+      identity = savedClone && !reviewed ? Identity.CLONE : identity;
+      reviewed = true;
       report = reported;
       clusterId = cluster.cluster().isEmpty() ? 0 : HexId.parse(cluster.cluster());
     }

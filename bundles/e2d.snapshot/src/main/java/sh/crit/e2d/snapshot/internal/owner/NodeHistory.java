@@ -10,6 +10,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
@@ -76,7 +77,11 @@ public final class NodeHistory implements HistoryWitness {
     return listing
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
-        .filter(e -> !e.time().isBefore(listing.head().orElseThrow().time()))
+        // Without a source, only the time tells whether the backup may be of this cluster.
+        .filter(
+            e ->
+                !e.origin().source().equals(DivergedSource.UNKNOWN)
+                    || !e.time().isBefore(listing.head().orElseThrow().time()))
         .map(e -> e.origin().party())
         .filter(maker -> maker.isSame(cluster) && maker.term() <= cluster.term())
         .isPresent();

@@ -22,6 +22,12 @@ record OwnerProblems(String url, HistoryWitness witness, Points points) {
             .formatted(own.cluster(), url, restore, ORDER);
   }
 
+  String undecided(StoreStanding standing) {
+    return BackupProblems.OWNERSHIP
+        + "this cluster cannot find out whether %s still runs elsewhere, so its backups are kept apart; check that %s has free space and that e2d runs on all members%s"
+            .formatted(standing.owner(), url, ORDER);
+  }
+
   String cloned() {
     return BackupProblems.OWNERSHIP
         + "this cluster is a clone of the one that owns %s, so its backups are kept apart, and no automatic restore uses them; give it another snapshot.file%s"

@@ -50,6 +50,7 @@ public final class StoreOwner implements StoreOwnership {
   private final OwnerProblems problems;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<Claimant> node = Optional.empty();
+  private Duration askingSince = Duration.ZERO;
   private long timeline;
   private boolean diverged;
   private StoreStanding last = StoreStanding.VACANT;
@@ -192,6 +193,10 @@ public final class StoreOwner implements StoreOwnership {
     }
     if (last.verdict() != Verdict.ASKING) {
       known.status().tried(Topic.OWNERSHIP, problem(catalog, listing, me));
+    } else if (before.verdict() != Verdict.ASKING || me.role() != Role.SERVING) {
+      askingSince = timing.elapsed();
+    } else if (timing.elapsed().minus(askingSince).compareTo(TIME_TO_ANSWER.multipliedBy(4)) > 0) {
+      known.status().tried(Topic.OWNERSHIP, problems.undecided(last));
     }
   }
 

@@ -38,7 +38,7 @@ public final class HistoryRule {
     CONTRADICTED_BEFORE,
     /** The data in which the node found it has been replaced since. */
     DATA_REPLACED,
-    /** A member of this cluster has found a rollback, and made a backup, since the head. */
+    /** A member of this cluster has found a rollback, and has made a diverged backup. */
     OWN_DIVERGED_BACKUP,
     /** The member has no quorum, so it may only lag behind. */
     MAY_LAG
