@@ -123,9 +123,9 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
 
   /** Makes a file in that directory leave room for etcd, on whose disk the copy of the store is. */
   OutputStream sparing(Path directory, OutputStream file) {
-    return DiskReserve.of(directory, description().databaseSize())
-        .unlessApart(List.of(store()))
-        .map(reserve -> reserve.guard(file, 0))
-        .orElse(file);
+    DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());
+    boolean shared =
+        DiskReserve.mayBeEtcds(directory, List.of(store())) || reserve.measure(0).threshold() > 0;
+    return shared ? reserve.guard(file, 0) : file;
   }
 }
