@@ -37,6 +37,7 @@ import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -118,7 +119,12 @@ public final class PastBench implements AutoCloseable {
             etcd.clientUrl,
             Duration.ZERO,
             new RetentionPolicy(day, day, day, 3),
-            Duration.ZERO),
+            Duration.ZERO,
+            false,
+            Duration.ZERO,
+            false,
+            files().database(),
+            Optional.empty()),
         new NodeParts(
             stores,
             client.cluster(),
@@ -127,7 +133,10 @@ public final class PastBench implements AutoCloseable {
             client.changes(),
             CIPHER,
             () -> true,
-            () -> "n1"),
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         1,
         new WallClock(),
         new Random());
@@ -185,7 +194,12 @@ public final class PastBench implements AutoCloseable {
 
   /** Stores the changes so far. */
   void record() {
-    ChunkStore chunks = new ChunkStore(CIPHER, Optional.empty(), false);
+    ChunkStore chunks =
+        new ChunkStore(
+            CIPHER,
+            Optional.empty(),
+            new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+            Path.of(System.getProperty("java.io.tmpdir")));
     Recorder recorder =
         new Recorder(
             Duration.ofMillis(20),

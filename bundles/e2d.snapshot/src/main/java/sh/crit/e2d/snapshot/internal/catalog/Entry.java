@@ -90,6 +90,9 @@ public record Entry(
   public static final String NEWER_VERSION =
       "was made by a newer version of e2d: upgrade this node";
 
+  public static final Comparator<Entry> BY_REVISION =
+      Comparator.comparingLong((Entry e) -> e.origin().revision()).thenComparing(Entry::time);
+
   static final Comparator<Entry> LATEST_FIRST =
       Comparator.comparing(Entry::time).thenComparing(Entry::id).reversed();
 
@@ -139,20 +142,7 @@ public record Entry(
 
   /** Adds the results of reading another program's backup. */
   public Entry read(Report found) {
-    return isForeign()
-        ? new Entry(
-            id,
-            object,
-            time,
-            origin,
-            found,
-            proof,
-            verified,
-            problem,
-            drilled,
-            agreement,
-            damagedAfter)
-        : this;
+    return isForeign() ? withContent(object, origin, found, proof) : this;
   }
 
   public Stored stored() {
@@ -207,53 +197,19 @@ public record Entry(
     Stored hashed = new Stored(stored().bytes(), sha256);
     Report all =
         new Report(report.database(), hashed, report.compression(), seal(), 0, report.keyId());
-    return new Entry(
-        id, object, time, known, all, proof, verified, problem, drilled, agreement, damagedAfter);
+    return withContent(object, known, all, proof);
   }
 
   public Entry on(Timeline timeline) {
-    return new Entry(
-        id,
-        object,
-        time,
-        origin.on(timeline),
-        report,
-        proof,
-        verified,
-        problem,
-        drilled,
-        agreement,
-        damagedAfter);
+    return withContent(object, origin.on(timeline), report, proof);
   }
 
   public Entry at(String otherObject) {
-    return new Entry(
-        id,
-        otherObject,
-        time,
-        origin,
-        report,
-        proof,
-        verified,
-        problem,
-        drilled,
-        agreement,
-        damagedAfter);
+    return withContent(otherObject, origin, report, proof);
   }
 
   public Entry withProof(Optional<EtcdContent.Proof> member) {
-    return new Entry(
-        id,
-        object,
-        time,
-        origin,
-        report,
-        member,
-        verified,
-        problem,
-        drilled,
-        agreement,
-        damagedAfter);
+    return withContent(object, origin, report, member);
   }
 
   public Entry with(Agreement found) {
@@ -290,56 +246,29 @@ public record Entry(
   }
 
   public Entry verifiedAt(Instant when) {
-    return isContradicted()
-        ? this
-        : new Entry(
-            id,
-            object,
-            time,
-            origin,
-            report,
-            proof,
-            Optional.of(when),
-            "",
-            drilled,
-            agreement,
-            damagedAfter);
+    return isContradicted() ? this : withChecks(Optional.of(when), "", drilled);
   }
 
   /** Marks it as damaged, and no longer as verified. */
   public Entry failed(String why) {
-    return isContradicted()
-        ? this
-        : new Entry(
-            id,
-            object,
-            time,
-            origin,
-            report,
-            proof,
-            Optional.empty(),
-            why,
-            drilled,
-            agreement,
-            damagedAfter);
+    return isContradicted() ? this : withChecks(Optional.empty(), why, drilled);
   }
 
   /** Adds a restore test. One that passed also verifies the backup. */
   public Entry drilledAs(RestoreTest trial) {
-    Entry tested =
-        new Entry(
-            id,
-            object,
-            time,
-            origin,
-            report,
-            proof,
-            verified,
-            problem,
-            Optional.of(trial),
-            agreement,
-            damagedAfter);
+    Entry tested = withChecks(verified, problem, Optional.of(trial));
     return trial.passed() ? tested.verifiedAt(trial.time()) : tested;
+  }
+
+  private Entry withContent(
+      String name, Origin from, Report content, Optional<EtcdContent.Proof> keys) {
+    return new Entry(
+        id, name, time, from, content, keys, verified, problem, drilled, agreement, damagedAfter);
+  }
+
+  private Entry withChecks(Optional<Instant> intact, String why, Optional<RestoreTest> test) {
+    return new Entry(
+        id, object, time, origin, report, proof, intact, why, test, agreement, damagedAfter);
   }
 
   public OptionalLong databaseBytes() {

@@ -10,8 +10,8 @@ import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Reads and writes objects of a few hundred bytes of text. */
-final class SmallObjects {
+/** Reads and writes objects that fit into memory. */
+public final class SmallObjects {
   static final String OPERATION = "snapshot.catalog";
 
   /** A larger object is not one of ours, and is not read into memory. */
@@ -29,11 +29,17 @@ final class SmallObjects {
 
   static StoredObject write(Store store, String name, String text, Condition condition)
       throws E2dException {
+    return write(OPERATION, store, name, text.getBytes(StandardCharsets.UTF_8), condition);
+  }
+
+  public static StoredObject write(
+      String operation, Store store, String name, byte[] bytes, Condition condition)
+      throws E2dException {
     try (Upload upload = store.write(name)) {
-      upload.stream().write(text.getBytes(StandardCharsets.UTF_8));
+      upload.stream().write(bytes);
       return upload.complete(condition);
     } catch (IOException e) {
-      throw Failures.ofStore(OPERATION, store.url(name), "cannot be written", e);
+      throw Failures.ofStore(operation, store.url(name), "cannot be written", e);
     }
   }
 }

@@ -12,6 +12,7 @@ import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
  * How this node makes and keeps backups. An interval of zero disables its work.
@@ -54,61 +55,6 @@ public record BackupSettings(
   private static final Duration AUTO_DELTA_INTERVAL = Duration.ofSeconds(10);
   private static final Duration AUTO_KEEP_CHANGES = Duration.ofDays(7);
   private static final long NOT_SET = -1;
-
-  /** Settings of a node that runs its etcd. */
-  public BackupSettings(
-      String url,
-      Duration interval,
-      BackupFormat form,
-      Optional<Path> caKey,
-      NodeFiles files,
-      String clientUrl,
-      Duration drillInterval,
-      RetentionPolicy retention,
-      Duration deltaInterval,
-      boolean auto,
-      Duration keepChanges) {
-    this(
-        url,
-        interval,
-        form,
-        caKey,
-        files,
-        clientUrl,
-        drillInterval,
-        retention,
-        deltaInterval,
-        auto,
-        keepChanges,
-        false,
-        files.database(),
-        Optional.empty());
-  }
-
-  /** Settings with full backups at a fixed interval, and the defaults that go with that. */
-  public BackupSettings(
-      String url,
-      Duration interval,
-      BackupFormat form,
-      Optional<Path> caKey,
-      NodeFiles files,
-      String clientUrl,
-      Duration drillInterval,
-      RetentionPolicy retention,
-      Duration deltaInterval) {
-    this(
-        url,
-        interval,
-        form,
-        caKey,
-        files,
-        clientUrl,
-        drillInterval,
-        retention,
-        deltaInterval,
-        false,
-        Duration.ZERO);
-  }
 
   /**
    * Converts the properties of Config Admin.
@@ -209,8 +155,8 @@ public record BackupSettings(
   }
 
   private static E2dException wrong(String key, String value, String what) {
-    return new E2dException(
-        ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, key + ": '" + value + "' " + what);
+    return Failures.about(
+        ErrorCode.BAD_CONFIGURATION, "snapshot.config", key, "'" + value + "' " + what);
   }
 
   /** Whether the store is a folder, so that each node may have its own. */

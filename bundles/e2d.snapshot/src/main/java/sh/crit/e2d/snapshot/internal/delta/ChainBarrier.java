@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -19,7 +20,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
-import sh.crit.e2d.spi.storage.Upload;
 
 /**
  * Makes earlier versions of e2d wait instead of restoring a chain whose merged chunks they do not
@@ -56,10 +56,7 @@ public final class ChainBarrier {
     try {
       byte[] bytes = content(url);
       if (!holds(store, object, bytes)) {
-        try (Upload upload = store.write(object)) {
-          upload.stream().write(bytes);
-          upload.complete(Condition.NONE);
-        }
+        SmallObjects.write("snapshot.merge", store, object, bytes, Condition.NONE);
         if (!holds(store, object, bytes)) {
           throw new IOException("it differs when it is read back");
         }

@@ -169,12 +169,11 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
 
   private static E2dException refused(Store store, String object) {
     String url = store.url(object);
-    return new E2dException(
+    return Failures.about(
         ErrorCode.PRECONDITION_FAILED,
         OPERATION,
         url,
-        url
-            + ": different changes follow the backup there; they are not overwritten. Copy to"
+        "different changes follow the backup there; they are not overwritten. Copy to"
             + " another URL, or move them away");
   }
 }

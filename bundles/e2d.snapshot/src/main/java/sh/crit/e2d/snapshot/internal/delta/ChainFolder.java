@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -86,11 +87,8 @@ public final class ChainFolder {
 
   /** The temporary failure of a reader whom merging overtakes again and again. */
   static E2dException changing(String url) {
-    return new E2dException(
-        ErrorCode.UNREACHABLE,
-        "snapshot.delta",
-        url,
-        url + ": kept changing while it was read; try again");
+    return Failures.about(
+        ErrorCode.UNREACHABLE, "snapshot.delta", url, "kept changing while it was read; try again");
   }
 
   List<Listed> all() {

@@ -42,10 +42,6 @@ public final class ChainTail implements Replication.Tail {
 
   private volatile Optional<E2dException> awaited = Optional.empty();
 
-  public ChainTail(Catalog.Opening opening, ChunkStore chunks, History history) {
-    this(opening, chunks, history, InstantSource.system());
-  }
-
   public ChainTail(
       Catalog.Opening opening, ChunkStore chunks, History history, InstantSource clock) {
     this.clock = clock;
@@ -223,6 +219,6 @@ public final class ChainTail implements Replication.Tail {
   }
 
   private static E2dException failure(ErrorCode code, String url, String what) {
-    return new E2dException(code, "snapshot.follow", url, url + ": " + what);
+    return Failures.about(code, "snapshot.follow", url, what);
   }
 }

@@ -76,10 +76,14 @@ final class ChunkInput extends InputStream {
       position += length;
       return Bytes.of(block, position - length, length);
     }
+    return Bytes.of(exactly(length));
+  }
+
+  byte[] exactly(int length) throws IOException {
     byte[] bytes = readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException();
     }
-    return Bytes.of(bytes);
+    return bytes;
   }
 }

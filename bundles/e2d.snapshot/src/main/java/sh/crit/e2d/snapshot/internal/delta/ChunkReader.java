@@ -124,7 +124,7 @@ final class ChunkReader {
         Instant.ofEpochMilli(in.readLong()),
         placed ? in.readLong() : 0,
         placed ? in.readLong() : 0,
-        Sha256.hex(exactly(ChunkWriter.DIGEST_BYTES)));
+        Sha256.hex(plain.exactly(ChunkWriter.DIGEST_BYTES)));
   }
 
   /** The failure of a chunk that only a newer version reads. */
@@ -223,14 +223,6 @@ final class ChunkReader {
       throw UnusableObjectException.damaged(url, "has a key or value of impossible length");
     }
     return length;
-  }
-
-  private byte[] exactly(int length) throws IOException {
-    byte[] bytes = in.readNBytes(length);
-    if (bytes.length < length) {
-      throw new EOFException();
-    }
-    return bytes;
   }
 
   /** Checks the SHA-256, and that nothing follows. */

@@ -53,15 +53,6 @@ public record ChunkStore(
 
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
-  /** Keeps large revisions in the system's directory for temporary files. */
-  public ChunkStore(SnapshotCipher cipher, Optional<Path> caKey, boolean encrypted) {
-    this(
-        cipher,
-        caKey,
-        new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
-        Path.of(System.getProperty("java.io.tmpdir")));
-  }
-
   /** Whether new chunks are encrypted. */
   public boolean encrypted() {
     return form.encrypted();

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
  * Reads several objects of a store at a time, so that their latencies do not add up. Results and
@@ -87,13 +87,8 @@ final class ReadAhead<T, R> implements AutoCloseable {
     try {
       return result.get();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED,
-          "snapshot.delta",
-          url,
-          url + ": reading the changes was interrupted",
-          e);
+      throw Failures.interrupted(
+          "snapshot.delta", url, url + ": reading the changes was interrupted", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof E2dException failure) {
         throw failure;

@@ -1,7 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +27,7 @@ public record Spans(Chains chains) {
     List<Entry> backups =
         listing.entries().stream()
             .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())
-            .sorted(
-                Comparator.comparingLong((Entry e) -> e.origin().revision())
-                    .thenComparing(Entry::time))
+            .sorted(Entry.BY_REVISION)
             .toList();
     Map<String, ChainFolder> folders = backups.isEmpty() ? Map.of() : ChainFolder.survey(catalog);
     Optional<Span> span = Optional.empty();

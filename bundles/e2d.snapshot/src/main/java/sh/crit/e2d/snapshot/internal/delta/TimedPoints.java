@@ -158,9 +158,7 @@ public final class TimedPoints {
                     .thenComparing(Entry::time));
     return before.stream()
         .filter(e -> e.equals(last.get()) || e.sameTimelineNumber(last.get()))
-        .max(
-            Comparator.comparingLong((Entry e) -> e.origin().revision())
-                .thenComparing(Entry::time));
+        .max(Entry.BY_REVISION);
   }
 
   /** A restored cluster has a new ID, and earlier backups belong to its predecessor. */

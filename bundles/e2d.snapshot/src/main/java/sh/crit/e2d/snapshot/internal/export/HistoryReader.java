@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -22,6 +21,7 @@ import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkIndex;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
@@ -29,25 +29,12 @@ import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Reads a store as the history of one cluster. Safe for several threads. */
-public final class HistoryReader implements StoredHistory {
+public record HistoryReader(
+    KnownStore own, ChunkStore chunks, Chains chains, Replication recording, BackupsInUse inUse)
+    implements StoredHistory {
   private static final Duration MAX_WAIT = Duration.ofSeconds(12);
   private static final Duration UPLOAD = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
-
-  private final KnownStore own;
-  private final ChunkStore chunks;
-  private final Chains chains;
-  private final Replication recording;
-  private final BackupsInUse inUse;
-
-  public HistoryReader(
-      KnownStore own, ChunkStore chunks, Chains chains, Replication recording, BackupsInUse inUse) {
-    this.own = own;
-    this.chunks = chunks;
-    this.chains = chains;
-    this.recording = recording;
-    this.inUse = inUse;
-  }
 
   @Override
   public Reading own(long clusterId, long compacted) throws E2dException {
@@ -72,13 +59,8 @@ public final class HistoryReader implements StoredHistory {
     try {
       Thread.sleep(PAUSE.toMillis());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED,
-          "snapshot.history",
-          "",
-          "the wait for the latest changes was interrupted",
-          e);
+      throw Failures.interrupted(
+          "snapshot.history", "", "the wait for the latest changes was interrupted", e);
     }
   }
 
@@ -126,9 +108,7 @@ public final class HistoryReader implements StoredHistory {
             listing.entries().stream()
                 .filter(next.get()::sameTimeline)
                 .filter(e -> !numbers.containsKey(e.id()))
-                .sorted(
-                    Comparator.comparingLong((Entry e) -> e.origin().revision())
-                        .thenComparing(Entry::time))
+                .sorted(Entry.BY_REVISION)
                 .toList();
         if (timeline.isEmpty() || !index.addIfBelow(timeline, below)) {
           return;

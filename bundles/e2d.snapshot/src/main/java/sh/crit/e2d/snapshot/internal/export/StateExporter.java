@@ -45,6 +45,7 @@ import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.member.MemberUsers;
 import sh.crit.e2d.snapshot.internal.owner.ExportMarks;
 import sh.crit.e2d.snapshot.internal.owner.ExportOwner;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.snapshot.internal.restore.Doubts;
 import sh.crit.e2d.snapshot.internal.restore.Fetcher;
@@ -211,12 +212,7 @@ public record StateExporter(
       DurableFile.sync(target.getParent());
       return Files.size(target);
     } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          OPERATION,
-          target.toString(),
-          target + " cannot be written: " + FileErrors.reason(e),
-          e);
+      throw Failures.ofFile(OPERATION, target, "cannot be written: " + FileErrors.reason(e), e);
     } finally {
       Fetcher.remove(work);
     }

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
@@ -23,7 +24,6 @@ import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
-import sh.crit.e2d.spi.storage.Upload;
 
 /**
  * Keeps the latest {@link LeaseRecord} of each cluster beside its backups, encrypted if they are.
@@ -66,13 +66,7 @@ public record LeaseStore(ChunkStore chunks) {
   }
 
   private static void upload(Store store, long clusterId, byte[] bytes) throws E2dException {
-    String name = name(store, clusterId);
-    try (Upload upload = store.write(name)) {
-      upload.stream().write(bytes);
-      upload.complete(Condition.NONE);
-    } catch (IOException e) {
-      throw Failures.ofStore(OPERATION, store.url(name), "cannot be written", e);
-    }
+    SmallObjects.write(OPERATION, store, name(store, clusterId), bytes, Condition.NONE);
   }
 
   /** Returns empty also if it may not be read, because backups are of use without it. */

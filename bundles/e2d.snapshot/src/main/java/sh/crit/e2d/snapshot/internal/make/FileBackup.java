@@ -27,30 +27,14 @@ import sh.crit.e2d.spi.etcd.MemberRemains;
 /**
  * Makes a full backup from a member's database file, and reads it back. Safe for several threads.
  */
-public final class FileBackup {
+public record FileBackup(
+    BackupSettings settings,
+    BackupPlacement placement,
+    SnapshotCipher cipher,
+    int cores,
+    InstantSource clock,
+    IntSupplier random) {
   private static final Logger LOG = LoggerFactory.getLogger(FileBackup.class);
-
-  private final BackupSettings settings;
-  private final BackupPlacement placement;
-  private final BackupWriter writer;
-  private final BackupReader reader;
-  private final InstantSource clock;
-  private final IntSupplier random;
-
-  public FileBackup(
-      BackupSettings settings,
-      BackupPlacement placement,
-      SnapshotCipher cipher,
-      int cores,
-      InstantSource clock,
-      IntSupplier random) {
-    this.settings = settings;
-    this.placement = placement;
-    this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
-    this.reader = new BackupReader(cipher, settings.caKey());
-    this.clock = clock;
-    this.random = random;
-  }
 
   /**
    * Only a cluster's first backup, or its first since a recovery, may begin a timeline, because no
@@ -82,7 +66,7 @@ public final class FileBackup {
     UsersNote.beforeBackup(catalog, listing, origin);
     store(catalog, member, origin.madeBy(placement.history().source()));
     try {
-      new Publisher(reader, marker, clock)
+      new Publisher(reader(), marker, clock)
           .publish(catalog, false, FileBackup::log)
           .ifPresent(FileBackup::log);
     } catch (E2dException e) {
@@ -104,11 +88,12 @@ public final class FileBackup {
 
   private void store(Catalog catalog, MemberRemains member, Origin origin) throws E2dException {
     String id = BackupObjectNames.id(clock.instant(), origin.revision(), random.getAsInt());
+    BackupWriter writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
     String object = writer.object(catalog, id);
     try {
       Report report = writer.upload(catalog, object, member::snapshot, FileBackup::log);
       Entry written = Entry.of(id, object, clock.instant(), origin, report);
-      reader.verify(catalog.store(), written, FileBackup::log);
+      reader().verify(catalog.store(), written, FileBackup::log);
       Entry.Agreement alone = new Entry.Agreement(member.applied().memberId(), Set.of());
       writer.add(catalog, written.with(alone).verifiedAt(clock.instant()));
       LOG.info("backup {}: revision {}, from the member's files, verified", id, origin.revision());
@@ -116,6 +101,10 @@ public final class FileBackup {
       catalog.giveUp(id, object);
       throw e;
     }
+  }
+
+  private BackupReader reader() {
+    return new BackupReader(cipher, settings.caKey());
   }
 
   private static void log(String line) {

@@ -17,6 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.vitals.DataComparison;
 
 /**
@@ -108,13 +109,8 @@ public record MajorityCheck(
       LOG.warn("the backup goes on without a comparison of the members: {}", e.toString());
       return Set.of();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED,
-          "snapshot.make",
-          member.url(),
-          "interrupted while the members were compared",
-          e);
+      throw Failures.interrupted(
+          "snapshot.make", member.url(), "interrupted while the members were compared", e);
     }
   }
 

@@ -201,8 +201,8 @@ final class Publisher {
     }
     if (!store.find(object.name()).equals(Optional.of(object))) {
       String url = store.url(object.name());
-      throw new E2dException(
-          ErrorCode.REFUSED_FOR_NOW, OPERATION, url, url + ": was replaced while it was copied");
+      throw Failures.about(
+          ErrorCode.REFUSED_FOR_NOW, OPERATION, url, "was replaced while it was copied");
     }
   }
 }

@@ -187,10 +187,10 @@ public record RemainsKeeper(
   }
 
   private E2dException refusal(String why) {
-    return new E2dException(
+    return Failures.about(
         ErrorCode.PRECONDITION_FAILED,
         "snapshot.remains",
         settings.url(),
-        settings.url() + ": a restore will not bring back this member's data, because " + why);
+        "a restore will not bring back this member's data, because " + why);
   }
 }

@@ -11,7 +11,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
@@ -65,11 +64,6 @@ public final class SnapshotFilesComponent implements SnapshotFiles {
   }
 
   private static E2dException unreadable(Path file, IOException e) {
-    return new E2dException(
-        ErrorCode.STORAGE_UNUSABLE,
-        OPERATION,
-        file.toString(),
-        file + " cannot be read: " + FileErrors.reason(e),
-        e);
+    return Failures.ofFile(OPERATION, file, "cannot be read: " + FileErrors.reason(e), e);
   }
 }

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -32,6 +33,28 @@ public final class Failures {
     return isInterruption(e)
         ? new E2dException(ErrorCode.CANCELLED, operation, object, object + ": was interrupted", e)
         : new E2dException(ErrorCode.FAILED, operation, object, object + ": " + firstLine(e), e);
+  }
+
+  /** Returns an error whose message is the URL, a colon and the problem. */
+  public static E2dException about(ErrorCode code, String operation, String url, String problem) {
+    return new E2dException(code, operation, url, url + ": " + problem);
+  }
+
+  /** Returns the failure of a local file, whose path begins the message. */
+  public static E2dException ofFile(String operation, Path file, String problem, IOException e) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE, operation, file.toString(), file + " " + problem, e);
+  }
+
+  /** Restores the thread's interrupt status, and returns the error for the cancelled operation. */
+  public static E2dException interrupted(
+      String operation, String subject, String message, InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new E2dException(ErrorCode.CANCELLED, operation, subject, message, e);
+  }
+
+  public static E2dException reworded(E2dException e, String message) {
+    return new E2dException(e.code(), e.operation(), e.subject(), message, e);
   }
 
   private static boolean isInterruption(IOException e) {

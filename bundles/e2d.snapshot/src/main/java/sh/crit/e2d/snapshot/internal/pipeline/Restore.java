@@ -181,8 +181,7 @@ public record Restore(SnapshotCipher cipher) {
   public static E2dException askingForKeyFlag(E2dException e) {
     String remedy = "; give --key with the file that e2d had in tls.caKey when it made the backup";
     return e.getMessage().contains(KEY_REMEDY)
-        ? new E2dException(
-            e.code(), e.operation(), e.subject(), e.getMessage().replace(KEY_REMEDY, remedy), e)
+        ? Failures.reworded(e, e.getMessage().replace(KEY_REMEDY, remedy))
         : e;
   }
 }

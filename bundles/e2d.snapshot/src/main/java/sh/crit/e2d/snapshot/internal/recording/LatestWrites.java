@@ -47,9 +47,8 @@ public record LatestWrites(
         recorder.get().reach().await(member().status().revision(), RECORDER);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED, OPERATION, known.url(), "interrupted while changes were stored", e);
+      throw Failures.interrupted(
+          OPERATION, known.url(), "interrupted while changes were stored", e);
     }
   }
 
@@ -131,12 +130,11 @@ public record LatestWrites(
       throw new E2dException(e.code(), OPERATION, known.url(), what + e.getMessage(), e);
     }
     if (stored(now.get()) < revision) {
-      throw new E2dException(
+      throw Failures.about(
           ErrorCode.PRECONDITION_FAILED,
           OPERATION,
           known.url(),
-          known.url()
-              + ": its newest backup is of another cluster; give this one a snapshot.file of its"
+          "its newest backup is of another cluster; give this one a snapshot.file of its"
               + " own, or run e2d snapshot --replace-newer");
     }
   }

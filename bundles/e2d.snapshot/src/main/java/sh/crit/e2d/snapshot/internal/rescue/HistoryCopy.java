@@ -68,10 +68,6 @@ final class HistoryCopy {
     this.progress = progress;
   }
 
-  private void note(String problem) {
-    problems.add(problem);
-  }
-
   RescueView run(Listing listing, Instant asOf, String url, List<String> doubts)
       throws E2dException {
     problems.addAll(doubts);
@@ -146,7 +142,7 @@ final class HistoryCopy {
       return Failures.isDamage(e) ? backup.failed(e.getMessage()) : backup;
     }
     try {
-      chains.follow(there, backup).broken().ifPresent(why -> note(why.getMessage()));
+      chains.follow(there, backup).broken().ifPresent(why -> problems.add(why.getMessage()));
     } catch (E2dException e) {
       noteUnusable(backup, e);
     }
@@ -158,7 +154,8 @@ final class HistoryCopy {
     if (!Failures.isDamage(e) && !Failures.isAboutKey(e) && e.code() != ErrorCode.FAILED) {
       throw e;
     }
-    note("backup " + backup.id() + " is not verified: " + Restore.askingForKeyFlag(e).getMessage());
+    problems.add(
+        "backup " + backup.id() + " is not verified: " + Restore.askingForKeyFlag(e).getMessage());
   }
 
   private RescueView view(String url, Instant asOf) throws E2dException {

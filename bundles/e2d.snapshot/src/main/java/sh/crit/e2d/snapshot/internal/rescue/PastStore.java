@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.ReadingStore;
 import sh.crit.e2d.spi.storage.OldVersions;
 import sh.crit.e2d.spi.storage.OldVersions.Version;
@@ -72,13 +73,8 @@ final class PastStore implements ReadingStore {
   }
 
   @Override
-  public String newest() {
-    return store.newest();
-  }
-
-  @Override
-  public String url(String name) {
-    return store.url(name);
+  public Store store() {
+    return store;
   }
 
   @Override
@@ -101,8 +97,7 @@ final class PastStore implements ReadingStore {
   public InputStream read(String name, long offset) throws E2dException {
     Version version = objects.get(name);
     if (version == null) {
-      throw new E2dException(
-          ErrorCode.NOT_FOUND, Rescuer.OPERATION, url(name), url(name) + ": did not exist then");
+      throw Failures.about(ErrorCode.NOT_FOUND, Rescuer.OPERATION, url(name), "did not exist then");
     }
     return versions.read(version, offset);
   }

@@ -46,7 +46,8 @@ public record Rescuer(
     Instant time = time(at);
     try (Store source = stores.openArgument("the store to read", url);
         Catalog there = new Catalog(stores.openArgument("--to", to), new CatalogCache())) {
-      OldVersions versions = source.oldVersions().orElseThrow(() -> lacking(source));
+      OldVersions versions =
+          source.oldVersions().orElseThrow(() -> refused(source, StoreCheck.LACKING));
       List<String> doubts = new ArrayList<>();
       Optional<Duration> kept = keptFor(source, versions, doubts::add);
       requireEmpty(there, source);
@@ -169,12 +170,8 @@ public record Rescuer(
                 HumanText.time(past.oldest().get())));
   }
 
-  private static E2dException lacking(Store source) {
-    return refused(source, StoreCheck.LACKING);
-  }
-
   private static E2dException refused(Store store, String why) {
     String url = store.url(store.newest());
-    return new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, url, url + ": " + why);
+    return Failures.about(ErrorCode.PRECONDITION_FAILED, OPERATION, url, why);
   }
 }

@@ -85,7 +85,6 @@ public record DamagedChanges(KnownStore known, Chains chains, FullBackup backup)
       remedy = "no new backup could be made: " + e.getMessage();
     }
     String message = failure.getMessage() + "; " + remedy;
-    return new E2dException(
-        failure.code(), failure.operation(), failure.subject(), message, failure);
+    return Failures.reworded(failure, message);
   }
 }

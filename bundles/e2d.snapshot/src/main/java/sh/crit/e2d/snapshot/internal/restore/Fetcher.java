@@ -418,11 +418,7 @@ public record Fetcher(
   }
 
   static E2dException unusable(Path to, String what, IOException e) {
-    return new E2dException(
-        ErrorCode.STORAGE_UNUSABLE,
-        OPERATION,
-        to.toString(),
-        to + " " + what + ": " + e.getMessage() + "; check space and permissions",
-        e);
+    return Failures.ofFile(
+        OPERATION, to, what + ": " + e.getMessage() + "; check space and permissions", e);
   }
 }

@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -216,23 +217,18 @@ public record RestoreTester(
   }
 
   private static E2dException differs(String url, String found, String expected) {
-    return new E2dException(
+    return Failures.about(
         ErrorCode.SNAPSHOT_DAMAGED,
         "snapshot.drill",
         url,
-        url + ": after the restore it has " + found + " instead of " + expected);
+        "after the restore it has " + found + " instead of " + expected);
   }
 
   private void make() throws E2dException {
     try {
       Files.createDirectories(directory);
     } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          "snapshot.drill",
-          directory.toString(),
-          directory + " cannot be created: " + e.getMessage(),
-          e);
+      throw Failures.ofFile("snapshot.drill", directory, "cannot be created: " + e.getMessage(), e);
     }
   }
 

@@ -80,12 +80,11 @@ final class StateChooser {
       reasons.add(reason);
     }
     reasons.addAll(listing.broken());
-    throw new E2dException(
+    throw Failures.about(
         ErrorCode.SNAPSHOT_DAMAGED,
         OPERATION,
         known.url(),
-        known.url()
-            + ": has backups, but none of them can be used: "
+        "has backups, but none of them can be used: "
             + (reasons.isEmpty() ? "one was never completed" : reasons.get(0)));
   }
 
@@ -332,7 +331,7 @@ final class StateChooser {
     if (choice.current().filter(asked -> asked.required() || asked.made()).isEmpty()) {
       choice.ask(newest, line, false);
     }
-    return new E2dException(why.code(), why.operation(), why.subject(), line, why);
+    return Failures.reworded(why, line);
   }
 
   /** Returns the last state of the backup that is tried after this one. */

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
@@ -114,13 +115,8 @@ final class BackupLock {
         }
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new E2dException(
-          ErrorCode.CANCELLED,
-          "snapshot",
-          known.url(),
-          "interrupted while another backup was being made",
-          e);
+      throw Failures.interrupted(
+          "snapshot", known.url(), "interrupted while another backup was being made", e);
     }
   }
 

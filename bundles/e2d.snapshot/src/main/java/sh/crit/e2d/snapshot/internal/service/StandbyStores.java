@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -142,6 +143,6 @@ public final class StandbyStores implements Replication {
 
   @Override
   public Tail tail(String url, History history) {
-    return new ChainTail(known.apply(url)::open, chunks, history);
+    return new ChainTail(known.apply(url)::open, chunks, history, InstantSource.system());
   }
 }

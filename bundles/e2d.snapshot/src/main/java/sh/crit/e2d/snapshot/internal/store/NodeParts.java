@@ -27,29 +27,4 @@ public record NodeParts(
     Supplier<String> name,
     Supplier<String> source,
     Disks disks,
-    boolean takesTurns) {
-
-  /** The parts of a node that runs its etcd. */
-  public NodeParts(
-      Stores stores,
-      EtcdCluster cluster,
-      EtcdContent content,
-      EtcdRestore restore,
-      EtcdChanges changes,
-      SnapshotCipher cipher,
-      BooleanSupplier leads,
-      Supplier<String> name) {
-    this(
-        stores,
-        cluster,
-        content,
-        restore,
-        changes,
-        cipher,
-        leads,
-        name,
-        () -> "",
-        Disks.SYSTEM,
-        false);
-  }
-}
+    boolean takesTurns) {}

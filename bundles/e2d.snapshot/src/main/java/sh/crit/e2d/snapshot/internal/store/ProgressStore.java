@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /** Wraps a store and reports its progress: each answer, and all transferred bytes. */
-final class ProgressStore implements Store {
+final class ProgressStore implements ForwardingStore {
   private static final int MEBI = 20;
 
   private final Store store;
@@ -57,13 +57,8 @@ final class ProgressStore implements Store {
   }
 
   @Override
-  public String newest() {
-    return store.newest();
-  }
-
-  @Override
-  public String url(String name) {
-    return store.url(name);
+  public Store store() {
+    return store;
   }
 
   @Override
@@ -157,10 +152,5 @@ final class ProgressStore implements Store {
   @Override
   public boolean wasUsed() {
     return store.wasUsed();
-  }
-
-  @Override
-  public void close() {
-    store.close();
   }
 }

@@ -2,13 +2,13 @@ package sh.crit.e2d.snapshot.internal.store;
 
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
-import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /** Refuses every change before it reaches the store, whatever the credentials would allow. */
-public interface ReadingStore extends Store {
+public interface ReadingStore extends ForwardingStore {
   @Override
   default Upload write(String name) throws E2dException {
     throw refusal();
@@ -26,7 +26,7 @@ public interface ReadingStore extends Store {
 
   private E2dException refusal() {
     String url = url(newest());
-    return new E2dException(
-        ErrorCode.STORAGE_UNUSABLE, "snapshot.store", url, url + ": is only read by this cluster");
+    return Failures.about(
+        ErrorCode.STORAGE_UNUSABLE, "snapshot.store", url, "is only read by this cluster");
   }
 }

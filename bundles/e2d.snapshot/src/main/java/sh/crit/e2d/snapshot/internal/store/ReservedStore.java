@@ -1,8 +1,6 @@
 package sh.crit.e2d.snapshot.internal.store;
 
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
@@ -18,7 +16,7 @@ import sh.crit.e2d.spi.storage.Upload;
  * objects are always written: they are small, and a restore goes wrong without their marks and
  * leases.
  */
-record ReservedStore(Store store, StoreFolder folder) implements Store {
+record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore {
   /** It has no figures, so that it is logged once. */
   private static final String REFUSAL =
       "the rest of the disk is kept for etcd or the kubelet; free some space, or use a store on another disk";
@@ -99,37 +97,7 @@ record ReservedStore(Store store, StoreFolder folder) implements Store {
   }
 
   @Override
-  public String newest() {
-    return store.newest();
-  }
-
-  @Override
-  public String url(String name) {
-    return store.url(name);
-  }
-
-  @Override
-  public Optional<StoredObject> find(String name) throws E2dException {
-    return store.find(name);
-  }
-
-  @Override
-  public List<StoredObject> list(String prefix) throws E2dException {
-    return store.list(prefix);
-  }
-
-  @Override
-  public InputStream read(String name, long offset) throws E2dException {
-    return store.read(name, offset);
-  }
-
-  @Override
   public boolean wasUsed() {
     return store.wasUsed();
-  }
-
-  @Override
-  public void close() {
-    store.close();
   }
 }

@@ -98,13 +98,10 @@ public final class UsedStores {
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
+      throw Failures.ofFile(
           "snapshot.seen",
-          file.toString(),
-          file
-              + " cannot be read, so it is unknown whether there were backups: "
-              + Failures.firstLine(e),
+          file,
+          "cannot be read, so it is unknown whether there were backups: " + Failures.firstLine(e),
           e);
     }
   }

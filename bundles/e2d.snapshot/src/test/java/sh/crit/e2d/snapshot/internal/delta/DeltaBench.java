@@ -28,10 +28,12 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FaultyStore;
+import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
@@ -83,7 +85,12 @@ final class DeltaBench implements AutoCloseable {
             etcd.url,
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
-            Duration.ZERO),
+            Duration.ZERO,
+            false,
+            Duration.ZERO,
+            false,
+            new NodeFiles(dir.resolve("node")).database(),
+            Optional.empty()),
         new NodeParts(
             stores,
             client.cluster(),
@@ -92,7 +99,10 @@ final class DeltaBench implements AutoCloseable {
             client.changes(),
             SampleSnapshots.CIPHER,
             () -> true,
-            () -> "n1"),
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         1,
         new WallClock(),
         new Random());
@@ -157,7 +167,7 @@ final class DeltaBench implements AutoCloseable {
   }
 
   ChunkStore chunks() {
-    return new ChunkStore(SampleSnapshots.CIPHER, Optional.of(caKey), form.encrypted());
+    return TestChunks.store(SampleSnapshots.CIPHER, Optional.of(caKey), form.encrypted());
   }
 
   /** Creates a recorder in its state after a start, with its own cache. */

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -28,6 +29,7 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -95,7 +97,12 @@ final class RemainsBench implements AutoCloseable {
                 etcd.clientUrl,
                 Duration.ZERO,
                 Bench.DEFAULT_RETENTION,
-                deltaInterval),
+                deltaInterval,
+                false,
+                Duration.ZERO,
+                false,
+                new NodeFiles(etcd.dataDir).database(),
+                Optional.empty()),
             new NodeParts(
                 stores,
                 client.cluster(),
@@ -104,7 +111,10 @@ final class RemainsBench implements AutoCloseable {
                 client.changes(),
                 SampleSnapshots.CIPHER,
                 leads,
-                () -> etcd.name),
+                () -> etcd.name,
+                () -> "",
+                Disks.SYSTEM,
+                false),
             1,
             new RealTime(),
             new Random());

@@ -41,6 +41,7 @@ import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.delta.StoredReach;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -397,7 +398,7 @@ class MergedChainTest {
   @Test
   void aNodeWithAnotherKeyTouchesNothing() throws Exception {
     prepare(17);
-    chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.OTHER_KEY, true);
+    chunks = TestChunks.store(SampleSnapshots.CIPHER, SampleSnapshots.OTHER_KEY, true);
     merge();
     assertEquals(18, names().size());
   }

@@ -27,6 +27,7 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
+import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.snapshot.Replication;
 
@@ -36,7 +37,7 @@ class RecorderBackupTest {
   private final List<BackupCause> causes = new ArrayList<>();
 
   private final ChunkStore chunks =
-      new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
+      TestChunks.store(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
 
   /** For each watch, how many past revisions etcd had to send. */
   private final List<Long> backlogs = new ArrayList<>();

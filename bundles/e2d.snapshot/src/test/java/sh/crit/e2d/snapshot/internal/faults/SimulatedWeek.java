@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
@@ -171,7 +172,10 @@ public final class SimulatedWeek {
             new RetentionPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, 1),
             leads ? step : Duration.ZERO,
             leads,
-            WEEK),
+            WEEK,
+            false,
+            new NodeFiles(dir.resolve("data")).database(),
+            Optional.empty()),
         new NodeParts(
             store.everywhere(),
             etcd,
@@ -180,7 +184,10 @@ public final class SimulatedWeek {
             etcd,
             SampleSnapshots.CIPHER,
             () -> leads,
-            () -> "n1"),
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         2,
         timing,
         new Random(1));

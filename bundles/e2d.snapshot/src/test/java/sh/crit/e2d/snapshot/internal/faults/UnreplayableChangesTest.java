@@ -24,6 +24,7 @@ import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -147,9 +148,24 @@ class UnreplayableChangesTest {
             FakeEtcd.ENDPOINT,
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
-            Duration.ZERO),
+            Duration.ZERO,
+            false,
+            Duration.ZERO,
+            false,
+            new NodeFiles(dir.resolve("data")).database(),
+            Optional.empty()),
         new NodeParts(
-            stores, etcd, etcd, etcd, changes, SampleSnapshots.CIPHER, () -> true, () -> "n1"),
+            stores,
+            etcd,
+            etcd,
+            etcd,
+            changes,
+            SampleSnapshots.CIPHER,
+            () -> true,
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         1,
         world.timing,
         new Random(1));

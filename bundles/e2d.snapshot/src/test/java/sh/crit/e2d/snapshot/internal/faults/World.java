@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -32,6 +33,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -134,8 +136,22 @@ final class World {
             Bench.DEFAULT_RETENTION,
             deltaInterval,
             auto,
-            keepChanges),
-        new NodeParts(through, etcd, etcd, etcd, etcd, SampleSnapshots.CIPHER, leads, () -> "n1"),
+            keepChanges,
+            false,
+            new NodeFiles(dir.resolve("data")).database(),
+            Optional.empty()),
+        new NodeParts(
+            through,
+            etcd,
+            etcd,
+            etcd,
+            etcd,
+            SampleSnapshots.CIPHER,
+            leads,
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         2,
         time,
         random);

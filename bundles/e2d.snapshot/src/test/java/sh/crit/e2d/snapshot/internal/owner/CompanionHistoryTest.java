@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
+import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 
 class CompanionHistoryTest {
   private static final long EXPORTED = 31_000_000_000_000L;
@@ -48,7 +49,7 @@ class CompanionHistoryTest {
   private Bench restoredFromExport(long clusterId) throws Exception {
     try (Catalog catalog =
         new Catalog(production.stores.open(production.url()), new CatalogCache())) {
-      ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
+      ChunkStore chunks = TestChunks.store(SampleSnapshots.CIPHER, SampleSnapshots.KEY, false);
       assertEquals(
           Optional.empty(),
           new ExportMarks(chunks, catalog).add(catalog.listing().best().orElseThrow(), EXPORTED));

@@ -31,6 +31,7 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -86,7 +87,10 @@ final class SingleNode implements Timing, AutoCloseable {
             clock.around(own.changes()),
             SampleSnapshots.CIPHER,
             () -> true,
-            () -> "n1");
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false);
     backups = new BackupNode(settings(store, files, encrypted), parts, 1, this, new Random());
     Gossip.Subscription none = () -> {};
     Questions nobody = proxy(Questions.class, (self, method, arguments) -> none);
@@ -112,7 +116,12 @@ final class SingleNode implements Timing, AutoCloseable {
         etcd.clientUrl,
         Duration.ZERO,
         new RetentionPolicy(YEAR, YEAR, YEAR, 3),
-        Duration.ofMillis(20));
+        Duration.ofMillis(20),
+        false,
+        Duration.ZERO,
+        false,
+        files.database(),
+        Optional.empty());
   }
 
   private static EtcdConfig config(Path dataDir, EtcdBinaries binaries) {

@@ -21,6 +21,7 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -78,7 +79,10 @@ class OffersTest {
                 bench.changes,
                 SampleSnapshots.CIPHER,
                 () -> true,
-                () -> ""),
+                () -> "",
+                () -> "",
+                Disks.SYSTEM,
+                false),
             1,
             bench.timing,
             new java.util.Random(1));
@@ -98,7 +102,12 @@ class OffersTest {
         FakeEtcd.ENDPOINT,
         Duration.ZERO,
         Bench.DEFAULT_RETENTION,
-        Duration.ZERO);
+        Duration.ZERO,
+        false,
+        Duration.ZERO,
+        false,
+        new sh.crit.e2d.api.files.NodeFiles(dir).database(),
+        Optional.empty());
   }
 
   @Test

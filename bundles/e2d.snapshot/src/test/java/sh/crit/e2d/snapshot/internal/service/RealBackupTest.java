@@ -24,6 +24,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -60,7 +61,12 @@ class RealBackupTest {
             "own",
             Duration.ZERO,
             Bench.DEFAULT_RETENTION,
-            Duration.ZERO),
+            Duration.ZERO,
+            false,
+            Duration.ZERO,
+            false,
+            new NodeFiles(dataDir).database(),
+            Optional.empty()),
         new NodeParts(
             stores,
             parts,
@@ -69,7 +75,10 @@ class RealBackupTest {
             new NoChanges(),
             SampleSnapshots.CIPHER,
             () -> true,
-            () -> "n1"),
+            () -> "n1",
+            () -> "",
+            Disks.SYSTEM,
+            false),
         2,
         new ManualTiming(),
         new Random(3));

@@ -1,0 +1,21 @@
+package sh.crit.e2d.snapshot.internal.testing;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+
+/** Creates chunk stores that spool to the system's temporary directory. */
+public final class TestChunks {
+  private TestChunks() {}
+
+  public static ChunkStore store(SnapshotCipher cipher, Optional<Path> caKey, boolean encrypted) {
+    return new ChunkStore(
+        cipher,
+        caKey,
+        new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
+        Path.of(System.getProperty("java.io.tmpdir")));
+  }
+}
