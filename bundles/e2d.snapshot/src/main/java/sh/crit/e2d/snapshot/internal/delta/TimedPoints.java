@@ -172,7 +172,7 @@ public final class TimedPoints {
     }
     String id = other.get().id();
     String former = HexId.format(other.get().origin().clusterId());
-    return ("no backup of cluster %s was made before %s. BackupEncoder %s of cluster %s was, at %s; to"
+    return ("no backup of cluster %s was made before %s. Backup %s of cluster %s was, at %s; to"
             + " go back to that cluster, add that backup to your command: --at %s %s")
         .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
   }
