@@ -19,7 +19,9 @@ import sh.crit.e2d.testkit.sim.etcd.MemberData;
 final class FinalChecks {
   private static final long SECOND = 1_000_000_000L;
   private static final long TIMEOUT = 180 * SECOND;
-  private static final long TIMEOUT_WITHOUT_GUARANTEE = 60 * SECOND;
+
+  /** Includes the half minute for which rebooted empty nodes ask the store's owner. */
+  private static final long TIMEOUT_WITHOUT_GUARANTEE = 90 * SECOND;
 
   private static final int ATTEMPTS = 50;
 

@@ -76,7 +76,7 @@ class TwoSitesSimTest {
   void catchesNodesThatDoNotAsk() {
     Violation found =
         assertThrows(
-            Violation.class, () -> new TwoSites(2, Variant.of(Variant.Flaw.HIDES_RESTORES)).run());
+            Violation.class, () -> new TwoSites(6, Variant.of(Variant.Flaw.HIDES_RESTORES)).run());
     assertEquals(1, found.invariant(), found::getMessage);
   }
 
@@ -85,7 +85,7 @@ class TwoSitesSimTest {
     Violation found =
         assertThrows(
             Violation.class,
-            () -> new TwoSites(12, Variant.of(Variant.Flaw.TRUSTS_CLUSTER_IDS)).run());
+            () -> new TwoSites(19, Variant.of(Variant.Flaw.TRUSTS_CLUSTER_IDS)).run());
     assertEquals(23, found.invariant(), found::getMessage);
   }
 
