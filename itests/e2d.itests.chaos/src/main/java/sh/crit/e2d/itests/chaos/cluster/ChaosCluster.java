@@ -138,8 +138,7 @@ public final class ChaosCluster implements AutoCloseable {
    * @param changes how its configuration differs from that of the others
    */
   public ChaosNode outsider(Duty duty, Map<String, String> changes) {
-    return outsider(
-        duty, changes, node -> "discovery.initialPeers: [\"" + node.host().inUrl() + ":7980\"]\n");
+    return outsider(duty, changes, node -> initialPeers(List.of(node)));
   }
 
   ChaosNode outsider(
@@ -150,6 +149,28 @@ public final class ChaosCluster implements AutoCloseable {
     keys.putAll(changes);
     configure(node, keys, discovery.apply(node));
     return node;
+  }
+
+  /**
+   * Makes empty machines that have the names of these nodes, and discover only each other. The
+   * caller has to close them.
+   *
+   * @param changes how their configuration differs from that of the originals
+   */
+  public List<ChaosNode> lookalikes(List<ChaosNode> originals, Map<String, String> changes) {
+    List<ChaosNode> nodes = Stream.generate(machines).limit(originals.size()).toList();
+    Map<String, String> keys = new TreeMap<>(settings);
+    keys.putAll(changes);
+    for (int i = 0; i < nodes.size(); i++) {
+      keys.put("name", originals.get(i).name());
+      configure(nodes.get(i), keys, initialPeers(nodes));
+    }
+    return nodes;
+  }
+
+  static String initialPeers(List<ChaosNode> nodes) {
+    return "discovery.initialPeers: %s%n"
+        .formatted(nodes.stream().map(node -> "\"" + node.host().inUrl() + ":7980\"").toList());
   }
 
   /** Returns the known nodes that have an appliance. */

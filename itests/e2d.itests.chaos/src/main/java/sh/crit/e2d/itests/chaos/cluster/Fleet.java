@@ -115,12 +115,9 @@ public final class Fleet {
     if (platform.isPresent()) {
       return platform.get().settings(node.machineId());
     }
-    List<String> peers =
-        cluster.known().stream()
-            .filter(each -> machine(each).state() != State.GONE)
-            .map(each -> "\"" + each.host().inUrl() + ":7980\"")
-            .toList();
-    return "discovery.initialPeers: " + peers + "\n" + (zoned ? "zone: " + zone(node) + "\n" : "");
+    List<ChaosNode> peers =
+        cluster.known().stream().filter(each -> machine(each).state() != State.GONE).toList();
+    return ChaosCluster.initialPeers(peers) + (zoned ? "zone: " + zone(node) + "\n" : "");
   }
 
   void close() {

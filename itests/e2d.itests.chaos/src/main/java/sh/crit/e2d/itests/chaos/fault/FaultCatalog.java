@@ -62,6 +62,8 @@ public final class FaultCatalog {
           fault("filling-disk", ALONE, StoreFaults::fillingDisk),
           fault("second-group", ALONE, SecondClusters::group),
           fault("copy", ALONE, SecondClusters::copy),
+          fault("clone", ALONE, Clones::stopped),
+          fault("clone-outlives", ALONE, Clones::outliving),
           fault("order-restore", ALONE, Losses::orderedRestore),
           fault("replace-killed", FIRST, ReplacedMachines::killed, TAKES_DATA),
           fault("replace-announced", ALONE, ReplacedMachines::announced),

@@ -2,10 +2,10 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.MatchResult;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.Waits;
@@ -106,13 +106,7 @@ final class Losses {
     long safe = expectLoss(scene);
     long former = node.endpoint().status(PATIENCE).getHeader().getClusterId();
     Ordered.insist(node, "snapshot");
-    String newest =
-        BACKUP
-            .matcher(node.e2d("snapshot", "list").output())
-            .results()
-            .map(MatchResult::group)
-            .max(Comparator.naturalOrder())
-            .orElseThrow(() -> new IllegalStateException(node.name() + " lists no backup"));
+    String newest = backups(node).last();
     scene.stage().clients().awaitWrite();
     scene.step(
         "restored from " + newest,
@@ -122,6 +116,19 @@ final class Losses {
         });
     resume(scene, safe);
     Ordered.insist(scene.members().get(0), "snapshot");
+  }
+
+  /** Returns the IDs of the backups that a node lists, oldest first. There must be one. */
+  static SortedSet<String> backups(ChaosNode node) {
+    SortedSet<String> ids = new TreeSet<>();
+    BACKUP
+        .matcher(node.e2d("snapshot", "list").output())
+        .results()
+        .forEach(id -> ids.add(id.group()));
+    if (ids.isEmpty()) {
+      throw new IllegalStateException(node.name() + " lists no backup");
+    }
+    return ids;
   }
 
   private static long clusterId(ChaosNode node) {

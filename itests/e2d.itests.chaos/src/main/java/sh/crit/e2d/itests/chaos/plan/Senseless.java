@@ -60,7 +60,9 @@ public final class Senseless {
               "there is nothing to restore",
               "total-loss order-restore replace-all upgrade-and-loss"),
           new Rule(
-              "backups=off", "there is no store", "stalled-store filling-disk second-group copy"),
+              "backups=off",
+              "there is no store",
+              "stalled-store filling-disk second-group copy clone clone-outlives"),
           new Rule("store=directory", "only a bucket keeps old versions", "intruder"),
           new Rule("store=s3", "it needs a store on a node's disk", "stalled-store filling-disk"),
           new Rule("store=s3", "it breaks the link to a directory", "store-cut store-down"),
