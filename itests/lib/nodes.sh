@@ -28,6 +28,7 @@ find_earlier() { # an unpacked appliance, a commit, or nothing for the last rele
 work=$(mktemp -d)
 store=$work/store
 scheme=http
+node_net=127.0.0
 mkdir "$store"
 trap finish EXIT
 trap 'exit 1' INT TERM HUP
@@ -66,7 +67,7 @@ use_tls() {
 }
 
 configure_node() { # node, size of its cluster, further lines
-  local host=127.0.0.$1
+  local host=$node_net.$1
   {
     printf '%s\n' 'apiVersion: e2d.crit.sh/v1beta1' "dataDir: $work/data$1" "host: $host" "cluster: {size: $2}" "${@:3}"
     echo "listen: {client: '$host:$client', peer: '$host:$peer', gossip: '$host:$gossip', web: '$host:$web'}"
@@ -75,7 +76,7 @@ configure_node() { # node, size of its cluster, further lines
 }
 
 # These two print a line of the configuration.
-initial_peers() { echo "discovery: {initialPeers: [$(seq -s ', ' -f "'127.0.0.%g:$gossip'" "$1")]}"; } # size
+initial_peers() { echo "discovery: {initialPeers: [$(seq -s ', ' -f "'$node_net.%g:$gossip'" "$1")]}"; } # size
 backups() { echo "snapshot: {file: 'file://${2:-$store}/etcd.snapshot'${1:+, $1}}"; } # settings, directory
 
 # Configures the nodes from 1 on as a cluster. A function that takes nodes takes these if it is given none.
@@ -101,10 +102,10 @@ launch() { # nodes
   done
 }
 
-urls() { sed -E "s,[0-9]+,$scheme://127.0.0.&:$client,g" <<<"$1"; } # nodes with commas between them
+urls() { sed -E "s,[0-9]+,$scheme://$node_net.&:$client,g" <<<"$1"; } # nodes with commas between them
 
 ctl() { # nodes with commas between them, arguments of etcdctl
-  "$etcdctl" --endpoints "$scheme://127.0.0.${1//,/:$client,$scheme://127.0.0.}:$client" \
+  "$etcdctl" --endpoints "$scheme://$node_net.${1//,/:$client,$scheme://$node_net.}:$client" \
     "--dial-timeout=${ctl_timeout:-30s}" "--command-timeout=${ctl_timeout:-30s}" "${@:2}"
 }
 
@@ -113,7 +114,7 @@ http() { curl -q -fsS --noproxy '*' "$@"; } # arguments of curl
 pid_of() { sed -n 's/^pid=//p' "$work/data$1/e2d/$2.pid"; } # node, "etcd" or "appliance"
 
 # The port is asked first, because etcdctl pauses for a second after a refused connection, which would round up every time.
-listens() { true 3<>"/dev/tcp/127.0.0.$1/$client"; } # node
+listens() { true 3<>"/dev/tcp/$node_net.$1/$client"; } # node
 
 serve() { # nodes
   local n
