@@ -108,13 +108,9 @@ final class ChainChoice {
       return kept.get();
     }
     ends.requireReach(chain, rollback);
-    // If there is a chunk, its last revision is compared when etcd sends it.
-    if (!chain.leads()) {
-      requireSameHistory(catalog, listing, chain);
-    }
     Optional<Chain> former =
         ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
-    if (former.isPresent()) {
+    if (former.isPresent() && probe.compareHash(chain) != OwnMember.Lineage.OTHER) {
       try {
         requireSmallBacklog(former.get());
         ChainWatch watch =
@@ -125,6 +121,10 @@ final class ChainChoice {
         Failures.rethrowUnless(e, ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED);
         LOG.debug("the chain of the former backup is not continued", e);
       }
+    }
+    // If there is a chunk, its last revision is compared when etcd sends it.
+    if (!chain.leads()) {
+      requireSameHistory(catalog, listing, chain);
     }
     requireSmallBacklog(chain);
     return new ChainWatch(sources, clock, times, listing, newest);

@@ -48,8 +48,12 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
       LOG.debug("the last recorded change is not compared with the member", e);
     }
     // A client may have repeated its last write.
-    Lineage hashed = sources.member().lineage(chain.base(), sources.member().status().version());
+    Lineage hashed = compareHash(chain);
     return hashed == Lineage.UNKNOWN && sameEnd ? Lineage.SAME : hashed;
+  }
+
+  Lineage compareHash(Chain chain) throws E2dException {
+    return sources.member().lineage(chain.base(), sources.member().status().version());
   }
 
   private Lineage compareEnd(Catalog catalog, Chain chain) throws E2dException {

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -228,12 +227,7 @@ public final class StoreOwner implements StoreOwnership {
   }
 
   E2dException cancelled(InterruptedException cause) {
-    Thread.currentThread().interrupt();
-    return new E2dException(
-        ErrorCode.CANCELLED,
-        "snapshot.owner",
-        known.url(),
-        known.url() + ": interrupted while its owner was asked",
-        cause);
+    String message = known.url() + ": interrupted while its owner was asked";
+    return Failures.interrupted("snapshot.owner", known.url(), message, cause);
   }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Decides which node acts on a {@link BackupCause}, and whether a full backup is then due. */
 public final class BackupPolicy {
-  /** Fewer changes are restored in a moment, however small the database is. */
+  /** Changes below this size are restored quickly, so they never cause a backup. */
   private static final long MIN_BYTES = 16 << 20;
 
   private BackupPolicy() {}
@@ -19,7 +19,7 @@ public final class BackupPolicy {
   }
 
   /**
-   * The cluster's last usable backup in the timeline that it continues.
+   * The cluster's last usable backup in its own timeline, which may be a diverged one.
    *
    * @param sameKeys whether it has the cluster's revision and keys
    * @param sameLog whether nothing else has changed either, such as a lease
@@ -70,7 +70,7 @@ public final class BackupPolicy {
         switch (cause) {
           case CHECK ->
               last.changes()
-                  .map(BackupPolicy::dueDespite)
+                  .map(BackupPolicy::causeIn)
                   .orElse(Optional.of(BackupCause.CHANGES_BROKEN));
           case COMMAND, REPLACE_NEWER -> when(!last.sameKeys() || !last.sameLog(), cause);
           default -> when(!last.sameKeys(), cause);
@@ -78,7 +78,7 @@ public final class BackupPolicy {
     return outdated.or(last::defect);
   }
 
-  private static Optional<BackupCause> dueDespite(Changes changes) {
+  private static Optional<BackupCause> causeIn(Changes changes) {
     boolean large = changes.bytes() >= Math.max(MIN_BYTES, changes.backupBytes() / 2);
     return when(large, BackupCause.CHANGES_LARGE)
         .or(() -> when(changes.dayOld(), BackupCause.DAY_OLD))

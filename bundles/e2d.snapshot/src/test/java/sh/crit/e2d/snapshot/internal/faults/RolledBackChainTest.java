@@ -52,6 +52,14 @@ class RolledBackChainTest {
     return made;
   }
 
+  private void needsAnOrder() throws Exception {
+    String stored = offered();
+    world.backup();
+    assertEquals(stored, offered());
+    world.node().service().make(true, line -> {});
+    goesOn();
+  }
+
   private String offered() throws Exception {
     return world.node().offers().newest().orElseThrow().id();
   }
@@ -96,7 +104,7 @@ class RolledBackChainTest {
     while (world.etcd.revision <= reach) {
       world.etcd.set("new", "value " + world.etcd.revision);
     }
-    goesOn();
+    needsAnOrder();
   }
 
   @Test
@@ -162,7 +170,7 @@ class RolledBackChainTest {
     }
     recorder.turn(true);
     assertEquals(first.id() + "@" + reach, offered());
-    goesOn();
+    needsAnOrder();
   }
 
   @Test
@@ -181,6 +189,6 @@ class RolledBackChainTest {
     String problem = world.problems.get(world.problems.size() - 1);
     assertTrue(problem.contains("etcd has a different history there"), problem);
     assertEquals(base, offered());
-    goesOn();
+    needsAnOrder();
   }
 }
