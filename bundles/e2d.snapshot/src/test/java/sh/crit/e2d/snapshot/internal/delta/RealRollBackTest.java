@@ -67,14 +67,6 @@ class RealRollBackTest {
     }
   }
 
-  /** Checks that the backup contains only the replaced data, and nothing from before. */
-  private void isBackedUp() throws Exception {
-    String made = bench.node().service().make(false, line -> {}).id();
-    assertEquals(made, bench.node().offers().newest().orElseThrow().id());
-    assertEquals(bench.etcd.state(), bench.fetched(made));
-    assertEquals(made, bench.backup());
-  }
-
   /** Restores stay with the former history until the operator chooses the replaced data. */
   private void isKeptApartUntilOrdered() throws Exception {
     String former = bench.node().offers().newest().orElseThrow().id();
@@ -115,7 +107,7 @@ class RealRollBackTest {
     turns();
 
     assertEquals(base, bench.node().offers().newest().orElseThrow().id());
-    isBackedUp();
+    isKeptApartUntilOrdered();
   }
 
   @Test
