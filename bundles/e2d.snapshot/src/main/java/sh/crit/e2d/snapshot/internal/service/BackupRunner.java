@@ -69,7 +69,7 @@ public final class BackupRunner {
     return lock.isProgressing();
   }
 
-  /** Makes a backup; {@link #state} reports a failure until the next one. */
+  /** Makes a backup; the status reports a failure until the next one. */
   BackupView make(Topic topic, BackupCause cause, boolean prunes, Consumer<String> progress)
       throws E2dException {
     BackupLock.Work<BackupView> work = (catalog, lines) -> made(catalog, cause, prunes, lines);
