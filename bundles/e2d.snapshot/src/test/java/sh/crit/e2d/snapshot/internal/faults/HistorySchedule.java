@@ -84,7 +84,7 @@ final class HistorySchedule {
     switch (step) {
       case BACKUP -> backUp(site);
       case ELECTION -> {
-        site.leader = 1 + random.nextInt(site.size);
+        site.leader = 1L + random.nextInt(site.size);
         site.data = site.data.elected();
       }
       case RESTART -> any(site.nodes).restart();
