@@ -1,10 +1,7 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -16,12 +13,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.common.files.FileIdentity;
-import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
@@ -45,7 +37,7 @@ final class EtcdPrograms implements EtcdProgram {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPrograms.class);
 
   private final EtcdSettings settings;
-  private final StartSpace room;
+  private final FormerProgram former;
   private final LongSupplier running;
   private final BinaryLocator locator;
   private final EtcdSelector selector;
@@ -67,7 +59,6 @@ final class EtcdPrograms implements EtcdProgram {
   EtcdPrograms(
       EtcdSettings settings, SearchPath searchPath, StartSpace room, LongSupplier running) {
     this.settings = settings;
-    this.room = room;
     this.choice = new FlagChoice(settings);
     this.running = running;
     this.locator =
@@ -76,6 +67,7 @@ final class EtcdPrograms implements EtcdProgram {
     this.selector = new EtcdSelector(settings.files(), locator);
     this.adoption = new Adoption(settings, selector, running);
     this.launch = new RunningLaunch(settings.files().etcdLaunch());
+    this.former = new FormerProgram(settings, room, selector, launch);
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
     this.defragmenter = new OfflineDefragmenter(settings.files(), selector, room);
   }
@@ -138,7 +130,7 @@ final class EtcdPrograms implements EtcdProgram {
 
   /** Records with what a process was started. */
   void started(long pid, EtcdBinary binary, EtcdSettings with) {
-    recordAddress(with.advertisePeer().host());
+    new AddressFile(settings).save(with.advertisePeer().host());
     try {
       LaunchRecord record = LaunchRecord.of(with, binary);
       if (!selector.wanted().path().equals(binary.path())) {
@@ -150,29 +142,6 @@ final class EtcdPrograms implements EtcdProgram {
       selector.endNeedlessOrder(binary);
     } catch (IOException | E2dException e) {
       LOGGER.debug("what etcd was started with cannot be recorded", e);
-    }
-  }
-
-  /** Why clients cannot reach the running etcd at the address that it tells them. */
-  private Optional<String> newAddress() throws IOException {
-    String now = settings.advertisePeer().host();
-    Path file = settings.files().address();
-    return Files.exists(file)
-        ? Optional.of(Files.readString(file).strip())
-            .filter(before -> !before.equals(now))
-            .map(before -> "with the address " + now + " instead of " + before)
-        : Optional.empty();
-  }
-
-  /** Without {@code host}, the next start tells others the same address again. */
-  private void recordAddress(String address) {
-    Path file = settings.files().address();
-    try {
-      if (!Files.exists(file) || !Files.readString(file).strip().equals(address)) {
-        DurableFile.replace(file, address + "\n");
-      }
-    } catch (IOException e) {
-      LOGGER.warn("cannot record the address of this node in {}", file, e);
     }
   }
 
@@ -309,7 +278,9 @@ final class EtcdPrograms implements EtcdProgram {
           .ifPresent(
               r -> lines.add("etcd " + r.binary() + " runs, not " + found.path() + ": " + r.why()));
       return new Difference(
-          Stream.concat(difference.wanted().stream(), newAddress().or(() -> excess(next)).stream())
+          Stream.concat(
+                  difference.wanted().stream(),
+                  new AddressFile(settings).change().or(() -> excess(next)).stream())
               .toList(),
           lines);
     } catch (E2dException e) {
@@ -394,67 +365,14 @@ final class EtcdPrograms implements EtcdProgram {
 
   @Override
   public Path keep() throws E2dException {
-    long pid = running.getAsLong();
-    if (pid == 0) {
-      throw new E2dException(
-          ErrorCode.PRECONDITION_FAILED, "etcd.keep", "", "no running etcd could be kept");
-    }
-    Optional<EtcdBinary> was = record().map(LaunchRecord::binary).filter(EtcdBinary::isUnchanged);
-    return was.isPresent() ? was.get().path() : copy(pid);
+    return former.keep(running.getAsLong());
   }
 
   @Override
   public void preserve() throws E2dException {
     copies.refresh(settings.server());
     copies.refresh(settings.peer());
-    long pid = running.getAsLong();
-    Optional<LaunchRecord> record = record().filter(r -> !r.binary().isUnchanged());
-    if (record.isEmpty()) {
-      return;
-    }
-    LaunchRecord was = record.get();
-    EtcdVersion version = was.binary().version();
-    if (version.isSameLine(selector.wanted().version())) {
-      return;
-    }
-    Path kept = copy(pid);
-    try {
-      EtcdBinary binary = new EtcdBinary(kept, FileIdentity.of(kept), version);
-      new LaunchRecord(was.configured(), binary, was.trust(), was.flags())
-          .write(settings.files().etcdLaunch(), pid);
-    } catch (IOException e) {
-      LOGGER.debug("{} was deleted right after its creation; it is created again", kept, e);
-    }
-  }
-
-  /**
-   * Copies the program of a running process, whose file the kernel keeps even after its deletion.
-   *
-   * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
-   */
-  private Path copy(long pid) throws E2dException {
-    Path file = settings.files().formerEtcd();
-    Path fresh = file.resolveSibling("etcd.new");
-    Path program = Path.of("/proc", Long.toString(pid), "exe");
-    try {
-      Files.createDirectories(file.getParent(), Permissions.OWNER_DIRECTORY);
-      room.mustSufficeForCopy(
-          "a copy of the etcd that runs", file.getParent(), Files.size(program));
-      try {
-        Files.copy(program, fresh, StandardCopyOption.REPLACE_EXISTING);
-        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwx------"));
-        return Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
-      } finally {
-        Files.deleteIfExists(fresh);
-      }
-    } catch (IOException e) {
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          "etcd.keep",
-          file.toString(),
-          "the running etcd cannot be copied for a later return to it: " + FileErrors.reason(e),
-          e);
-    }
+    former.preserve(running.getAsLong());
   }
 
   @Override

@@ -1,0 +1,90 @@
+package sh.crit.e2d.etcd.supervisor.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.program.EtcdSelector;
+import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.spi.etcd.EtcdProgram;
+
+/** Keeps the program of the running etcd, so that the node can return to it. */
+record FormerProgram(
+    EtcdSettings settings, StartSpace room, EtcdSelector selector, RunningLaunch launch) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(FormerProgram.class);
+
+  /** See {@link EtcdProgram#keep}. */
+  Path keep(long pid) throws E2dException {
+    if (pid == 0) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED, "etcd.keep", "", "no running etcd could be kept");
+    }
+    Optional<EtcdBinary> was =
+        launch.of(pid).map(LaunchRecord::binary).filter(EtcdBinary::isUnchanged);
+    return was.isPresent() ? was.get().path() : copy(pid);
+  }
+
+  /** Copies a running program whose file was replaced by another minor version. */
+  void preserve(long pid) throws E2dException {
+    Optional<LaunchRecord> record =
+        pid == 0 ? Optional.empty() : launch.of(pid).filter(r -> !r.binary().isUnchanged());
+    if (record.isEmpty()) {
+      return;
+    }
+    LaunchRecord was = record.get();
+    EtcdVersion version = was.binary().version();
+    if (version.isSameLine(selector.wanted().version())) {
+      return;
+    }
+    Path kept = copy(pid);
+    try {
+      EtcdBinary binary = new EtcdBinary(kept, FileIdentity.of(kept), version);
+      new LaunchRecord(was.configured(), binary, was.trust(), was.flags())
+          .write(settings.files().etcdLaunch(), pid);
+    } catch (IOException e) {
+      LOGGER.debug("{} was deleted right after its creation; it is created again", kept, e);
+    }
+  }
+
+  /**
+   * Copies the program of a running process, whose file the kernel keeps even after its deletion.
+   *
+   * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
+   */
+  private Path copy(long pid) throws E2dException {
+    Path file = settings.files().formerEtcd();
+    Path fresh = file.resolveSibling("etcd.new");
+    Path program = Path.of("/proc", Long.toString(pid), "exe");
+    try {
+      Files.createDirectories(file.getParent(), Permissions.OWNER_DIRECTORY);
+      room.mustSufficeForCopy(
+          "a copy of the etcd that runs", file.getParent(), Files.size(program));
+      try {
+        Files.copy(program, fresh, StandardCopyOption.REPLACE_EXISTING);
+        Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rwx------"));
+        return Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING);
+      } finally {
+        Files.deleteIfExists(fresh);
+      }
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.keep",
+          file.toString(),
+          "the running etcd cannot be copied for a later return to it: " + FileErrors.reason(e),
+          e);
+    }
+  }
+}
