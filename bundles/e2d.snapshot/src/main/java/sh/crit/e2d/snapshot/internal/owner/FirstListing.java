@@ -41,10 +41,12 @@ public final class FirstListing implements StoreOwnership {
     if (owner.hasListed() || me.role() == Claimant.Role.EMPTY || !owner.describe(me)) {
       return owner.turn(me);
     }
+    // This comes first, so that a store that is still booting does not count as a failed listing.
+    Optional<StoreStanding> own = owner.answer(me);
     if (running.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "the listing of the backups", this::list);
     }
-    Optional<StoreStanding> own = owner.answer(me);
+
     if (owner.hasListed()) {
       return owner.turn(me);
     }
