@@ -227,6 +227,7 @@ function option(backup) {
     `revision ${number(backup.revision)}`,
     bytes(backup.storedSize),
     backup.drilled && "tested",
+    backup.diverged && "diverged",
     hasSuspectChanges(backup) && "later changes may be wrong",
     isUnusable(backup) ? "unusable" : !backup.verified && "not verified",
   ];
@@ -245,7 +246,7 @@ function showRestore() {
   const latest = Math.max(millis(last.time), millis(restorable?.toTime) || 0);
   if (!picked) byId("at").value = secondAfter({ time: latest });
   const at = millis(`${byId("at").value}Z`);
-  const base = backups.find((backup) => millis(backup.time) <= at && !isUnusable(backup));
+  const base = backups.find((backup) => millis(backup.time) <= at && !isUnusable(backup) && !backup.diverged);
   const chosen = day(at);
   render("calendar", [backups, chosen, day(now())], () => calendar(chosen));
   render("backup", ofDay(chosen), (all) => all.map(option));

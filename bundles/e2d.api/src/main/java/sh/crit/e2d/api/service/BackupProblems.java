@@ -19,5 +19,13 @@ public final class BackupProblems {
   /** How the problem of a node begins if its cluster is not the store's undisputed owner. */
   public static final String OWNERSHIP = "the store holds two histories: ";
 
+  /** What follows {@link #OWNERSHIP} on the nodes of the owner. */
+  public static final String STILL_OWNER = "it belongs to this cluster, but ";
+
   private BackupProblems() {}
+
+  /** Whether a node's problem says that automatic restores do not use its cluster's new backups. */
+  public static boolean isDiverged(String problem) {
+    return problem.startsWith(OWNERSHIP) && !problem.startsWith(OWNERSHIP + STILL_OWNER);
+  }
 }

@@ -19,6 +19,8 @@ package sh.crit.e2d.api.service;
  * @param drilled when its last restore test was, ISO-8601 in UTC; empty for never
  * @param problem why it cannot be restored, in one line; empty if no problem is known
  * @param node the name of the node that made it; empty if it is not known
+ * @param diverged whether its cluster did not continue the store's history, as with a clone. Such a
+ *     backup is restored only by its ID
  */
 public record BackupView(
     String id,
@@ -36,7 +38,47 @@ public record BackupView(
     String verified,
     String drilled,
     String problem,
-    String node) {
+    String node,
+    boolean diverged) {
+
+  /** A backup in the store's history. */
+  public BackupView(
+      String id,
+      String url,
+      String time,
+      long revision,
+      long size,
+      long storedSize,
+      String sha256,
+      String compression,
+      String encryption,
+      String keyId,
+      String clusterId,
+      String etcdVersion,
+      String verified,
+      String drilled,
+      String problem,
+      String node) {
+    this(
+        id,
+        url,
+        time,
+        revision,
+        size,
+        storedSize,
+        sha256,
+        compression,
+        encryption,
+        keyId,
+        clusterId,
+        etcdVersion,
+        verified,
+        drilled,
+        problem,
+        node,
+        false);
+  }
+
   /** A backup by an unknown node. */
   public BackupView(
       String id,
@@ -85,6 +127,9 @@ public record BackupView(
    * @param running the ID of the cluster that is told; empty for none
    */
   public String whoseFor(String running) {
+    if (diverged) {
+      return "the data is that of a diverged backup of " + whose();
+    }
     if (running.isEmpty() || clusterId.isEmpty()) {
       return "the data is that of " + whose();
     }

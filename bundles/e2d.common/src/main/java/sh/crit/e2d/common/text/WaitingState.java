@@ -90,8 +90,7 @@ public enum WaitingState {
           + " takeover here; %s"),
   REPLACED(
       "the operator:",
-      "to restore that cluster's state here, stop it, and move the data directory away on each node"
-          + " here while e2d is stopped; to keep the old data, stop that cluster and run e2d takeover"),
+      "to get that cluster's data here, run e2d snapshot there and stop it, then move the data directory away on each node here while e2d is stopped; to keep the old data, with any writes that it has taken since, stop that cluster and run e2d takeover"),
   STANDBY("this standby applies no changes: %s", "e2d follow starts it over"),
 
   // The operator has ordered it.

@@ -106,7 +106,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
   }
 
   /**
-   * One founder that sees a difference holds a restore up. So a node that is not recorded has
+   * One empty node that sees a difference holds a restore up. So a node that is not recorded has
    * doubts only if enough others are not recorded either.
    */
   private boolean differs(Map<String, String> recorded, String own) {

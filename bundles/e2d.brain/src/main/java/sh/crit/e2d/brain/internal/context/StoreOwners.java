@@ -117,7 +117,7 @@ public final class StoreOwners {
         .refuse(
             SuccessorSigns.OWNER_LIVES,
             List.of(
-                "etcd is not started, because "
+                "etcd stays stopped, because "
                     + successor
                     + " has replaced this one while it was down"),
             WaitingState.REPLACED.of());

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
@@ -60,25 +61,45 @@ public final class StatusText {
     view.companion()
         .ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view, bundled));
     page.field("certificates", certificates(view, screen));
-    page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
-    if (!backupProblem.isEmpty()) {
-      page.field("safe in store", TextStyle.BAD, "nothing for certain: " + backupProblem);
+    stored(page, view, backupCluster, backupProblem, storedUntil, screen);
+    if (!view.members().isEmpty()) {
+      page.gap().table(MembersCommand.table(view.members()));
+    }
+    return page.text();
+  }
+
+  private static void stored(
+      TextBuilder page,
+      StatusView view,
+      String backupCluster,
+      String backupProblem,
+      Supplier<String> storedUntil,
+      TextLayout screen) {
+    boolean diverged = view.warnings().stream().anyMatch(BackupProblems::isDiverged);
+    String whose = diverged ? ", of the other history" : "";
+    page.field(
+        "last backup",
+        view.lastSnapshot().map(b -> backup(b, screen) + whose).orElse("none known"));
+    String safe = "safe in store";
+    if (diverged) {
+      page.field(
+          safe,
+          TextStyle.BAD,
+          "nothing for an automatic restore, which would use the other history");
+    } else if (!backupProblem.isEmpty()) {
+      page.field(safe, TextStyle.BAD, "nothing for certain: " + backupProblem);
     } else if (view.warnings().stream().anyMatch(StatusText::isOfUnsavedStore)) {
       page.field(
-          "safe in store",
+          safe,
           TextStyle.BAD,
           "nothing for certain: a restore would look in the store that the file names");
     } else if (backupCluster.isEmpty()
         || view.clusterId().isEmpty()
         || backupCluster.equals(view.clusterId())) {
-      view.lastSnapshot().ifPresent(b -> page.field("safe in store", safe(b, storedUntil, screen)));
+      view.lastSnapshot().ifPresent(b -> page.field(safe, safe(b, storedUntil, screen)));
     } else {
-      page.field("safe in store", "not known yet, because that backup is of a former cluster");
+      page.field(safe, "not known yet, because that backup is of another cluster");
     }
-    if (!view.members().isEmpty()) {
-      page.gap().table(MembersCommand.table(view.members()));
-    }
-    return page.text();
   }
 
   private static boolean isOfUnsavedStore(String warning) {

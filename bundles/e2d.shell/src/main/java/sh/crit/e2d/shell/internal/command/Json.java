@@ -69,6 +69,7 @@ public final class Json {
     object.addProperty("drilledTime", view.drilled());
     object.addProperty("problem", view.problem());
     object.add("node", object.remove("node"));
+    object.add("diverged", object.remove("diverged"));
     return object;
   }
 

@@ -28,6 +28,12 @@ public record Viewpoint(
     return origin.timeline().diverged() ? !mayBeMember(origin.source()) : diverged;
   }
 
+  /** Whether a backup is a diverged one of another cluster, which protects nothing of this one. */
+  public boolean isOthersDiverged(Entry backup) {
+    return backup.origin().timeline().diverged()
+        && (backup.origin().clusterId() != clusterId || disowns(backup));
+  }
+
   private boolean mayBeMember(DivergedSource node) {
     return members.isEmpty()
         || node.address().isEmpty()

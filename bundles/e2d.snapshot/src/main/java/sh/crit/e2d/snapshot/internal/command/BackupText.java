@@ -20,6 +20,8 @@ public final class BackupText {
   private static final String NOT_HERE =
       "not known here yet; they are made by the leader's node, or by the companion that records";
 
+  private static final String DIVERGED =
+      "a diverged backup is of a clone, a rolled-back cluster or a cluster that did not own the store, and is restored only by its ID";
   private static final List<String> COLUMNS =
       List.of(
           "ID",
@@ -101,6 +103,9 @@ public final class BackupText {
     backups.stream()
         .filter(backup -> !backup.problem().isEmpty())
         .forEach(backup -> page.line(TextStyle.BAD, backup.id() + ": " + backup.problem()));
+    if (backups.stream().anyMatch(BackupView::diverged)) {
+      page.line(TextStyle.WARN, DIVERGED);
+    }
     return page.text();
   }
 
@@ -234,7 +239,7 @@ public final class BackupText {
     page.field(
         "encryption",
         backup.encryption() + (backup.keyId().isEmpty() ? "" : ", key " + backup.keyId()));
-    page.field("cluster", backup.clusterId());
+    page.field("cluster", cluster(backup));
     page.field("made by", backup.node());
     page.field("etcd", backup.etcdVersion());
     page.time("verified", orElse(backup.verified(), "never"));
@@ -257,10 +262,14 @@ public final class BackupText {
           backup.encryption(),
           TextLayout.PLAIN.time(orElse(backup.verified(), "never")),
           TextLayout.PLAIN.time(tested(backup)),
-          backup.clusterId(),
+          cluster(backup),
           backup.node());
     }
     return table;
+  }
+
+  private static String cluster(BackupView backup) {
+    return backup.clusterId() + (backup.diverged() ? " (diverged)" : "");
   }
 
   private static String tested(BackupView backup) {

@@ -111,7 +111,9 @@ public record StoreSurvey(
             .or(() -> foreign.filter(view -> file.isEmpty()))
             .orElse(null),
         listing.entries().stream()
-            .filter(entry -> entry.verified().isPresent())
+            .filter(
+                entry ->
+                    entry.verified().isPresent() && !listing.viewpoint().isOthersDiverged(entry))
             .map(Entry::time)
             .filter(time -> !WrongTimes.isAhead(time, now))
             .max(Comparator.naturalOrder()),

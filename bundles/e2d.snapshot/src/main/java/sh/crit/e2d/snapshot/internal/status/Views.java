@@ -55,7 +55,8 @@ public final class Views {
             .map(d -> d.time().toString())
             .orElse(""),
         entry.newerVersion().orElse(problem(entry)),
-        origin.node());
+        origin.node(),
+        origin.timeline().diverged());
   }
 
   private static String problem(Entry entry) {
@@ -99,7 +100,8 @@ public final class Views {
         backup.verified(),
         backup.drilled(),
         problem,
-        backup.node());
+        backup.node(),
+        backup.diverged());
   }
 
   private static String word(Enum<?> value) {

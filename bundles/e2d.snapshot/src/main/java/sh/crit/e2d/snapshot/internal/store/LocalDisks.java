@@ -22,7 +22,6 @@ public final class LocalDisks {
   private volatile long database;
   private volatile StoreFolder own;
 
-
   public LocalDisks(BackupSettings settings, OwnMember member, Disks disks) {
     this.settings = settings;
     this.member = member;

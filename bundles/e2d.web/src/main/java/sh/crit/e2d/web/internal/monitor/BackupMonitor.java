@@ -109,7 +109,7 @@ final class BackupMonitor {
     boolean inCharge = cluster.serves() && cluster.isInCharge(NodeCard::isVoter);
     // Read first: the backups are stored before it, so they are never older than it says.
     Optional<Instant> answer = answered;
-    boolean covered = follow(cluster, now);
+    boolean covered = follow(cluster, BackupProblems.isDiverged(state.problem()), now);
     if (auto) {
       countChanges(state, inCharge, now);
     }
@@ -146,12 +146,13 @@ final class BackupMonitor {
   }
 
   /** Moves the time up to which a backup is complete; returns whether that is now. */
-  private boolean follow(ClusterState cluster, Instant now) {
+  private boolean follow(ClusterState cluster, boolean diverged, Instant now) {
     Optional<BackupView> before = best;
     // One from the future was made by a wrong clock, and would hide all later gaps.
     best =
         contents.backups().stream()
             .filter(backup -> !backup.verified().isEmpty() && isUsable(backup))
+            .filter(backup -> diverged || !backup.diverged())
             .filter(backup -> time(backup).isBefore(now.plus(promise())))
             .findFirst();
     if (!auto && best.isPresent() && !best.map(BackupView::id).equals(before.map(BackupView::id))) {

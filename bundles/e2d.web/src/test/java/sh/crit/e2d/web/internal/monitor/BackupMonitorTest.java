@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.web.internal.FakeStore;
 
@@ -90,6 +91,18 @@ class BackupMonitorTest {
         List.of(
             FakeStore.backup("future", now.plusSeconds(86_400), 11, "", ""),
             FakeStore.backup("bad", now, 11, "", "damaged"));
+
+    assertEquals("the store has no verified backup", after(16, true));
+  }
+
+  @Test
+  void theBackupsOfACloneDoNotCount() {
+    write(11);
+    String made = now.toString();
+    store.stored =
+        List.of(
+            new BackupView(
+                "clone", "", made, 99, 0, 0, "", "", "", "", "c1", "", made, "", "", "n1", true));
 
     assertEquals("the store has no verified backup", after(16, true));
   }

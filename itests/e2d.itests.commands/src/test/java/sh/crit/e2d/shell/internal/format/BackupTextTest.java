@@ -58,6 +58,19 @@ class BackupTextTest {
   }
 
   @Test
+  void marksDivergedBackups() {
+    BackupView clone =
+        new BackupView("other", "", "", 7, 0, 0, "", "", "", "", "c2", "", "", "", "", "n2", true);
+    List<String> lines = BackupText.all(List.of(SEALED, clone), TextLayout.PLAIN).lines().toList();
+
+    assertEquals(
+        List.of(false, false, true, false, true),
+        lines.stream().map(line -> line.contains("diverged")).toList());
+    assertTrue(BackupText.one(clone, TextLayout.PLAIN).contains("c2 (diverged)"));
+    assertTrue(clone.whoseFor("c2").contains("diverged"));
+  }
+
+  @Test
   void listEndsWithUnusableBackups() {
     BackupView notes = FakeSnapshots.NOTES;
     assertEquals(

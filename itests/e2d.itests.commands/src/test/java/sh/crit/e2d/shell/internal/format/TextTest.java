@@ -265,7 +265,7 @@ class TextTest {
         StatusText.of(later, "", "may hold wrong data", () -> "", NO_ETCD, screen)
             .contains("at least up to"));
     assertTrue(
-        StatusText.of(later, "f0", "", () -> "", NO_ETCD, screen).contains("of a former cluster"));
+        StatusText.of(later, "f0", "", () -> "", NO_ETCD, screen).contains("of another cluster"));
     assertTrue(status(later, screen).contains("at least up to revision 4711\n"));
   }
 
