@@ -31,6 +31,7 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
   private static final Pattern HARD =
       Pattern.compile("eviction(?:-h|H)ard(?:\\W+\\w+\\.\\w+\\W+[\\d.]+[\\w%]*)+");
 
+  private static final Pattern MERGES = Pattern.compile("mergeDefaultEvictionSettings\\W+true");
   private static final Pattern DISK_SIGNAL =
       Pattern.compile("(?:node|image)fs\\.available\\W+(\\d+(?:\\.\\d+)?)(%|[kKMGT]i?|)");
 
@@ -130,15 +131,19 @@ record Kubelet(List<Path> paths, String settings, int defaultPercent) {
     return paths.stream().anyMatch(own -> DiskReserve.mayShare(own, path));
   }
 
-  /** The threshold in bytes on a disk of this size. A flag overrides the configuration file. */
+  /**
+   * The threshold in bytes on a disk of this size. A flag overrides the configuration file. A list
+   * of thresholds disables those that it lacks, unless the kubelet merges it with its defaults.
+   */
   long threshold(long size) {
-    return HARD.matcher(settings)
+    String list = HARD.matcher(settings).results().findFirst().map(MatchResult::group).orElse("");
+    boolean inherits =
+        list.isEmpty() || (MERGES.matcher(settings).find() && !list.contains("imagefs.available"));
+    return DISK_SIGNAL
+        .matcher(list)
         .results()
-        .limit(1)
-        .flatMap(list -> DISK_SIGNAL.matcher(list.group()).results())
         .mapToLong(signal -> bytes(signal, size))
-        .max()
-        .orElse(size / 100 * defaultPercent);
+        .reduce(inherits ? size / 100 * defaultPercent : 0, Math::max);
   }
 
   private static long bytes(MatchResult signal, long size) {

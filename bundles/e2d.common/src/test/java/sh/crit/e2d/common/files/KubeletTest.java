@@ -47,6 +47,7 @@ class KubeletTest {
         "kubelet --eviction-hard=memory.available<1Gi,nodefs.available<7.5%,imagefs.available<2% | 7500",
         "kubelet --eviction-hard nodefs.available<2Ki --eviction-minimum-reclaim=nodefs.available=10% | 2048",
         "kubelet --eviction-hard=nodefs.available<100% | 0",
+        "kubelet --eviction-hard=memory.available<500Mi | 0",
         "kubelet --eviction-hard=nodefs.available<much | 15000"
       })
   void readsTheCommandLine(String command, long expected) throws IOException {
@@ -63,6 +64,14 @@ class KubeletTest {
   void readsTheConfigurationFile(String content) throws IOException {
     run("kubelet --config " + Files.writeString(proc.resolve("config"), content));
     assertEquals(10_000, threshold(false));
+  }
+
+  @Test
+  void mergesTheDefaultsIfTheKubeletDoes() throws IOException {
+    String content = "evictionHard:\n  nodefs.available: 5%\nmergeDefaultEvictionSettings: true\n";
+    run("kubelet --config " + Files.writeString(proc.resolve("config"), content));
+
+    assertEquals(15_000, threshold(false));
   }
 
   @Test
