@@ -13,6 +13,10 @@ final class OwnerInquiry {
   /** After a longer pause between two readings, the store may have been down for the owner too. */
   private static final Duration UNWATCHED = Duration.ofSeconds(20);
 
+  /** One lost question may be an accident. */
+  private static final int OVERWRITES = 3;
+
+  private int overwritten;
   private Optional<StoreQuestion> open = Optional.empty();
   private long number;
   private long readNanos;
@@ -38,6 +42,17 @@ final class OwnerInquiry {
   /** Whether this reading has the answer to the open question. */
   boolean isAnsweredIn(OwnerRecord.Exchange exchange) {
     return open.isPresent() && exchange.answered() >= number;
+  }
+
+  /** Takes a reading without an answer. An owner that keeps overwriting the question is alive. */
+  void noticeOverwriting(OwnerRecord.Exchange exchange, long nowNanos) {
+    if (open.isPresent() && exchange.asked() != number) {
+      restart();
+      overwritten++;
+      if (overwritten >= OVERWRITES) {
+        heardNanos = OptionalLong.of(nowNanos);
+      }
+    }
   }
 
   /** Compares the clocks. The time for which an answer lay unread only adds to the result. */

@@ -146,8 +146,10 @@ public final class OwnerProtocol {
       return standing(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
     }
     if (rule.answersForOwner() && record.exchange().isOpen()) {
-      writeIfAllowed(ledger, record.with(record.exchange().withAnswer("", millis.getAsLong())));
-    } else if (asks(me, ruling.verdict()) && inquiry.isDue(exchange(rule), ended)) {
+      writeIfAllowed(
+          ledger, record.with(record.exchange().withAnswer("", me.role(), millis.getAsLong())));
+    } else if (asks(rule, ruling.verdict(), stored.isPresent())
+        && inquiry.isDue(exchange(rule), ended)) {
       askIfAllowed(ledger, rule);
     }
     RestoreTrace trace =
@@ -178,9 +180,11 @@ public final class OwnerProtocol {
     Exchange exchange = exchange(rule);
     if (inquiryInto(rule).isAnsweredIn(exchange)) {
       inquiry.compareClocks(exchange, millis.getAsLong());
-      if (rule.machines().mayBeOwnAnswer(exchange)) {
+      if (rule.isInconclusive(exchange)) {
         inquiry.restart();
       }
+    } else if (rule.mayMeetOtherKey()) {
+      inquiry.noticeOverwriting(exchange, endedNanos);
     }
     return inquiry.read(exchange, rule.me(), begunNanos, endedNanos);
   }
@@ -206,10 +210,13 @@ public final class OwnerProtocol {
   }
 
   /**
-   * A cluster that serves beside the owner asks too, because that is how the owner learns of it.
+   * A cluster that serves beside the owner asks too, because that is how the owner learns of it. A
+   * copy leaves an unreadable record to its original, which may have another key.
    */
-  private static boolean asks(Claimant me, Verdict verdict) {
+  private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
+    Claimant me = rule.me();
     return me.intent() != Intent.WATCH
+        && (readable || !rule.isCopy())
         && verdict != Verdict.FREE
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
@@ -227,7 +234,7 @@ public final class OwnerProtocol {
 
   private void ask(Ledger ledger, OwnerRule rule) throws E2dException {
     Claimant me = rule.me();
-    Exchange next = exchange(rule).withQuestion();
+    Exchange next = exchange(rule).withQuestion(millis.getAsLong());
     if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
       // A rival's machines restore nothing, and this cluster may still turn out to be the owner.
       boolean undecided =
@@ -255,21 +262,20 @@ public final class OwnerProtocol {
     Party owner =
         me.role() == Role.SERVING ? updated(record.owner(), me.asOwner()) : record.owner();
     OwnerRecord next =
-        record
-            .with(owner, Math.max(record.timeline(), history.timeline()))
-            .with(alone ? before.withRivals(List.of()) : before);
+        (alone ? record.withoutRivals() : record)
+            .with(owner, Math.max(record.timeline(), history.timeline()));
     return answered(me.role() == Role.SERVING ? next.servedAt(me.place()) : next, me);
   }
 
   private OwnerRecord answered(OwnerRecord record, Claimant me) {
     String address = me.place().address();
     long now = millis.getAsLong();
-    Exchange exchange = record.exchange().withAnswer(address, now);
+    Exchange exchange = record.exchange().withAnswer(address, me.role(), now);
     OwnerRecord next =
         record.with(
             record.owner().isAmong(exchange.rivals()) ? exchange.withRivals(List.of()) : exchange);
     return me.role() == Role.SERVING
-        ? next.withQuorum(record.quorum().withAnswer(address, now))
+        ? next.withQuorum(record.quorum().withAnswer(address, me.role(), now))
         : next;
   }
 

@@ -23,6 +23,8 @@ import sh.crit.e2d.api.model.RestoreTrace;
  *     empty nodes then ask
  * @param quorum the questions that only nodes with a quorum answer. 1.0.0 drops them, and they are
  *     then asked again
+ * @param replacedMillis when the former owners before the last one were replaced. 1.0.0 drops this,
+ *     and the time of the last claim counts then
  */
 public record OwnerRecord(
     Party owner,
@@ -34,7 +36,8 @@ public record OwnerRecord(
     List<Party> mayReturn,
     Exchange exchange,
     Map<String, String> boots,
-    Exchange quorum) {
+    Exchange quorum,
+    Map<String, Long> replacedMillis) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -59,9 +62,15 @@ public record OwnerRecord(
    * @param rivals the cluster that has last asked while it served, if any
    * @param answeredBy the address of the node that has answered; empty if it is not known
    * @param answeredMillis the clock of that node at its answer; 0 if it is not known
+   * @param withoutQuorum whether that node has said that it had no quorum
    */
   public record Exchange(
-      long asked, long answered, List<Party> rivals, String answeredBy, long answeredMillis) {
+      long asked,
+      long answered,
+      List<Party> rivals,
+      String answeredBy,
+      long answeredMillis,
+      boolean withoutQuorum) {
     static final Exchange NONE = new Exchange(0, 0, List.of());
 
     public Exchange {
@@ -71,22 +80,28 @@ public record OwnerRecord(
 
     /** An exchange that does not say who has answered. */
     public Exchange(long asked, long answered, List<Party> rivals) {
-      this(asked, answered, rivals, "", 0);
+      this(asked, answered, rivals, "", 0, false);
     }
 
-    /** Nodes that ask at the same time share one question. */
-    Exchange withQuestion() {
+    /**
+     * Nodes that ask at the same time share one question. The first number is the time, so that a
+     * question in a lost record differs from the one in the next.
+     */
+    Exchange withQuestion(long now) {
+      long number = answered == 0 ? Math.max(1, now) : answered + 1;
       return isOpen()
           ? this
-          : new Exchange(answered + 1, answered, rivals, answeredBy, answeredMillis);
+          : new Exchange(number, answered, rivals, answeredBy, answeredMillis, withoutQuorum);
     }
 
-    Exchange withAnswer(String address, long now) {
-      return isOpen() ? new Exchange(asked, asked, rivals, address, now) : this;
+    Exchange withAnswer(String address, Claimant.Role role, long now) {
+      return isOpen()
+          ? new Exchange(asked, asked, rivals, address, now, role != Claimant.Role.SERVING)
+          : this;
     }
 
     Exchange withRivals(List<Party> others) {
-      return new Exchange(asked, answered, others, answeredBy, answeredMillis);
+      return new Exchange(asked, answered, others, answeredBy, answeredMillis, withoutQuorum);
     }
 
     boolean isOpen() {
@@ -111,6 +126,7 @@ public record OwnerRecord(
     mayReturn = List.copyOf(mayReturn);
     boots = boots == null ? Map.of() : Map.copyOf(boots);
     quorum = quorum == null ? Exchange.NONE : quorum;
+    replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
   }
 
   /** A record with only the fields that 1.0.0 knows. */
@@ -133,7 +149,8 @@ public record OwnerRecord(
         mayReturn,
         exchange,
         Map.of(),
-        Exchange.NONE);
+        Exchange.NONE,
+        Map.of());
   }
 
   /**
@@ -167,17 +184,47 @@ public record OwnerRecord(
 
   OwnerRecord with(Exchange next) {
     return new OwnerRecord(
-        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, next, boots, quorum);
+        owner,
+        fingerprints,
+        reason,
+        millis,
+        timeline,
+        replaced,
+        mayReturn,
+        next,
+        boots,
+        quorum,
+        replacedMillis);
   }
 
   OwnerRecord withQuorum(Exchange next) {
     return new OwnerRecord(
-        owner, fingerprints, reason, millis, timeline, replaced, mayReturn, exchange, boots, next);
+        owner,
+        fingerprints,
+        reason,
+        millis,
+        timeline,
+        replaced,
+        mayReturn,
+        exchange,
+        boots,
+        next,
+        replacedMillis);
   }
 
   OwnerRecord with(Party same, long highest) {
     return new OwnerRecord(
-        same, fingerprints, reason, millis, highest, replaced, mayReturn, exchange, boots, quorum);
+        same,
+        fingerprints,
+        reason,
+        millis,
+        highest,
+        replaced,
+        mayReturn,
+        exchange,
+        boots,
+        quorum,
+        replacedMillis);
   }
 
   /** Records a node's machine, adds those of members that are missing, and drops former members. */
@@ -208,7 +255,8 @@ public record OwnerRecord(
         mayReturn,
         exchange,
         newBoots,
-        quorum);
+        quorum,
+        replacedMillis);
   }
 
   /** An unrelated cluster that is given the store keeps no other from starting. */
@@ -228,8 +276,51 @@ public record OwnerRecord(
             highest,
             unrelated ? List.of() : withOwner(replaced, next),
             settled ? List.of() : withOwner(mayReturn, next),
-            Exchange.NONE)
+            Exchange.NONE,
+            Map.of(),
+            Exchange.NONE,
+            replacementTimes(next))
         .servedAt(claimant.place());
+  }
+
+  /** When a former owner was replaced; 0 if that is not known. */
+  long replacedAt(Party former) {
+    return replacedMillis.getOrDefault(key(former), millis);
+  }
+
+  /** The claim of a cluster that has never served does not count. */
+  private Map<String, Long> replacementTimes(Party next) {
+    Map<String, Long> times = new HashMap<>();
+    for (Party former : replaced) {
+      boolean served = !owner.cluster().isEmpty() || replacedMillis.containsKey(key(former));
+      if (served
+          && replacedAt(former) != 0
+          && !former.cluster().isEmpty()
+          && !former.isSame(next)) {
+        times.put(key(former), replacedAt(former));
+      }
+    }
+    return times;
+  }
+
+  private static String key(Party former) {
+    return former.cluster() + "/" + former.term();
+  }
+
+  /** A former owner that has stopped beside its successor gets the store back only by a command. */
+  OwnerRecord withoutRivals() {
+    return new OwnerRecord(
+        owner,
+        fingerprints,
+        reason,
+        millis,
+        timeline,
+        replaced,
+        mayReturn.stream().filter(former -> !former.isAmong(exchange.rivals())).toList(),
+        exchange.withRivals(List.of()),
+        boots,
+        quorum,
+        replacedMillis);
   }
 
   /** A cluster that went down before it could tell its ID is known only by its machines. */

@@ -105,6 +105,26 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /**
+   * Whether an answer does not show that another cluster runs. A node without a quorum may be a
+   * member that has yet to join the recovered cluster.
+   */
+  boolean isInconclusive(OwnerRecord.Exchange answer) {
+    return machines().mayBeOwnAnswer(answer)
+        || (answer.withoutQuorum()
+            && !isCopy()
+            && me.role() == Role.SERVING
+            && me.party().isRecoveredFrom(record.owner()));
+  }
+
+  /**
+   * An owner with another key cannot read a question, and overwrites it with a record that this
+   * node cannot read.
+   */
+  boolean mayMeetOtherKey() {
+    return me.role() == Role.SERVING && me.has(Mark.MOVED) && record.owner().machines().isEmpty();
+  }
+
+  /**
    * A node on an unrecorded machine may hold the owner's last data, so it answers empty nodes. It
    * does not answer a cluster with its ID, which may be its own.
    */
@@ -164,8 +184,14 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   /** A cluster that has served all the time is never stopped, and may get its store back. */
   private Ruling ofFormerOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
     long started = me.past().startedMillis();
-    boolean dated = record.millis() != 0;
-    boolean wasDown = started != 0 && (!dated || started > record.millis() + skewMillis);
+    long replaced =
+        record.replaced().stream()
+            .filter(this::continues)
+            .findFirst()
+            .map(record::replacedAt)
+            .orElse(record.millis());
+    boolean dated = replaced != 0;
+    boolean wasDown = started != 0 && (!dated || started > replaced + skewMillis);
     if (wasDown && isReplaced() && hasSuccessorServed()) {
       boolean certain = answer == Answer.ALIVE && (dated || me.has(Mark.UNLISTED));
       return Ruling.of(Verdict.APART).with(certain ? Finding.OUTDATED : Finding.NONE);

@@ -23,7 +23,7 @@ final class QuorumProbe {
       restart();
       return answer == OwnerRule.Answer.ALIVE ? Verdict.TAKEN : Verdict.FREE;
     }
-    Exchange question = record.quorum().withQuestion();
+    Exchange question = record.quorum().withQuestion(0);
     if (!record.quorum().isOpen()) {
       ledger.write(record.withQuorum(question));
     }

@@ -268,6 +268,66 @@ class OwnerProtocolTest {
     assertEquals(recovered, alone.ask(original).verdict());
   }
 
+  @ParameterizedTest
+  @CsvSource({"SERVING, APART", "EMPTY, OWNER"})
+  void aMemberWithoutAQuorumDoesNotMakeAMovedSurvivorACopy(Role later, Verdict expected) {
+    original.role = Role.DOWN;
+    Node survivor = new Node(0xc1, "b");
+    survivor.term = RECOVERED;
+    assertEquals(Verdict.ASKING, survivor.ask(original).verdict());
+
+    original.role = later;
+    assertEquals(
+        expected, (later == Role.SERVING ? survivor.ask(original) : survivor.ask()).verdict());
+  }
+
+  /** The second node never sees the unreadable record, because the first one replaces it. */
+  @Test
+  void anOwnerWithAnotherKeyIsNotSilent() {
+    List<Node> clones = List.of(new Node(0xc1, "b"), new Node(0xc1, "c"));
+    clones.forEach(node -> node.past = Past.NONE.with(Mark.MOVED));
+    for (int second = 0; second < 60; second++, millis += 1000) {
+      if (second % 10 == 0) {
+        store.record = Optional.empty();
+      }
+      clones.forEach(node -> assertNotEquals(Verdict.OWNER, node.turn().verdict()));
+    }
+    clones.forEach(node -> assertEquals(Finding.COPY, node.turn().finding()));
+
+    store.record = Optional.empty();
+    clones.get(0).left = 2;
+    millis += 60_000;
+    clones.get(0).turn();
+    assertEquals(Optional.empty(), store.record);
+  }
+
+  @Test
+  void aLaterClaimOfTheSuccessorDoesNotHideWhenItBegan() {
+    Node next = successor();
+    original.past = new Past(false, false, "", 0, millis);
+    millis += 60_000;
+    next.term = RECOVERED;
+    assertEquals(Verdict.OWNER, next.ask().verdict());
+
+    original.turn();
+    next.turn();
+    assertEquals(Finding.OUTDATED, original.turn().finding());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, OWNER", "120, APART"})
+  void aFormerOwnerThatWasStoppedBesideItsSuccessorDoesNotReturn(
+      long secondsOff, Verdict expected) {
+    Node next = successor();
+    store.history =
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
+    assertEquals(Finding.SERVED_THROUGH, original.ask(next).finding());
+    millis += secondsOff * 1000;
+    next.turn();
+
+    assertEquals(expected, new Node(0xc1, "a").ask().verdict());
+  }
+
   @Test
   void theOwnerAnswersWithoutAListing() throws E2dException {
     Node clone = new Node(0xc1, "b");
