@@ -81,6 +81,21 @@ public interface DiscoveryProvider {
   }
 
   /**
+   * Looks up one machine, whether or not it matches the query. An empty node calls this about twice
+   * a minute for the machines that its backup store names and {@link #machines} lacks, and restores
+   * nothing while one is stopped or starting. Optional: without it, nodes wait only for matching
+   * machines.
+   *
+   * @param id read from the store, so check its form
+   * @return empty if the machine is unknown, in a warm pool, or of another provider, account or
+   *     region. No answer counts as proof that it is gone
+   * @throws E2dException also if the platform cannot tell the state; the last answer then stands
+   */
+  default Optional<CloudMachine.State> state(Query query, String id) throws E2dException {
+    return Optional.empty();
+  }
+
+  /**
    * Tells what the platform has announced to this machine. It is called every two seconds, also
    * while another method runs, so it asks only a local service. After a failure the last answer
    * stands.

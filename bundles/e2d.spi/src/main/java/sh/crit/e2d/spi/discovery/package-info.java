@@ -1,6 +1,6 @@
 /** Where peers are found. */
 @Export
-@Version("1.4.0")
+@Version("1.5.0")
 package sh.crit.e2d.spi.discovery;
 
 import org.osgi.annotation.bundle.Export;

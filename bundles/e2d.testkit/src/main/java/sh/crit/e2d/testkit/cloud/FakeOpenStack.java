@@ -98,7 +98,7 @@ public final class FakeOpenStack implements AutoCloseable {
     if (request.path.equals("/identity/v3/auth/tokens")) {
       return login(new String(request.body, UTF_8));
     }
-    boolean nova = request.path.equals("/v2.1/servers/detail");
+    boolean nova = request.path.startsWith("/v2.1/servers/");
     if (!nova && !request.path.startsWith(SWIFT + "/")) {
       return Told.of(404, "Not Found");
     }
@@ -141,6 +141,13 @@ public final class FakeOpenStack implements AutoCloseable {
   }
 
   private Told servers(Asked request) {
+    if (!request.path.endsWith("/detail")) {
+      return servers.stream()
+          .filter(server -> request.path.endsWith("/" + server.get("id")))
+          .findFirst()
+          .map(server -> Told.of(200, Map.of("server", server)))
+          .orElseGet(() -> Told.of(404, Map.of("itemNotFound", Map.of("message", "not found"))));
+    }
     List<Map<String, Object>> all = new ArrayList<>(servers);
     String marker = request.query.get("marker");
     int from = marker == null ? 0 : all.stream().map(s -> s.get("id")).toList().indexOf(marker) + 1;

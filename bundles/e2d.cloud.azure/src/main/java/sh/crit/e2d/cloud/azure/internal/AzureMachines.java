@@ -106,6 +106,7 @@ final class AzureMachines {
   private void add(AzureResource machine, Optional<AzureResource> network) throws E2dException {
     Optional<String> address = network.flatMap(AzureResource::address);
     api.events().consider(machine);
+    api.noteRegion(machine);
     search.describe(machine.machineId(), address, machine.zone(), machine.state());
     if (machine.off().isPresent()) {
       search.leaveOut("machine " + machine.name(), "its state is " + machine.off().get());

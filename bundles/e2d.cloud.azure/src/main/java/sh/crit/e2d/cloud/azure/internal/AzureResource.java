@@ -113,6 +113,16 @@ record AzureResource(
     };
   }
 
+  /** Whether {@link #state} is what Azure reports, and not an assumption. */
+  boolean hasKnownState() {
+    return is("Deleting") || power().filter(code -> !code.equals("PowerState/unknown")).isPresent();
+  }
+
+  /** Its subscription and location. */
+  String region() {
+    return (id.replaceFirst("(?i)resourceGroups/.*", "") + location).toLowerCase(Locale.ROOT);
+  }
+
   /** Whether this machine, or those of this set, can get the event Preempt or Terminate. */
   boolean getsNotices() {
     Details machine = Objects.requireNonNullElse(properties.virtualMachineProfile(), properties);

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
@@ -54,6 +55,11 @@ public final class AzureScaleSet implements DiscoveryProvider {
   @Override
   public Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
     return Optional.of(census.machines(ResourceManager.search(query), ids));
+  }
+
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    return api.state(ResourceManager.search(query), id);
   }
 
   @Override

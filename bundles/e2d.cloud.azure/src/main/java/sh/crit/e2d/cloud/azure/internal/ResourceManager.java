@@ -4,13 +4,17 @@ import com.google.gson.Gson;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PeerSearch;
 import sh.crit.e2d.spi.http.HttpApi;
@@ -29,6 +33,12 @@ final class ResourceManager implements AutoCloseable {
       Pattern.compile(
           "(virtualmachinescalesets/\\w[\\w.-]*/virtualmachines/\\w[\\w.-]*)/([\\w-]+)");
 
+  /** The path of any machine, its unique ID, and its resource group. */
+  private static final Pattern ID =
+      Pattern.compile(
+          "((?:virtualmachinescalesets/\\w[\\w.-]*/)?virtualmachines/\\w[\\w.-]*)/[\\w-]+"
+              + "@(/subscriptions/[\\w-]+/resourcegroups/[^/]*[^/.])");
+
   /** A subscription has 300 lists of machines a minute, and one resource 12 reads. */
   static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
@@ -37,6 +47,9 @@ final class ResourceManager implements AutoCloseable {
   private final HttpApi http;
   private final ScheduledEvents events;
   private final Tokens tokens = new Tokens();
+
+  /** The regions, each with its subscription, in which matching machines were listed. */
+  private final Set<String> regions = new HashSet<>();
 
   /** This machine, by the metadata service. */
   record Own(String subscriptionId, String resourceGroupName, String vmScaleSetName) {
@@ -107,12 +120,40 @@ final class ResourceManager implements AutoCloseable {
     String path = group + AzureResource.PROVIDER + machine.group(1);
     Reply reply = send(search, encoded(path) + AzureMachines.COMPUTE);
     if (reply.status() == 404) {
-      String code =
-          reply.read(body -> GSON.fromJson(body, Refused.class).error().code()).orElse("");
-      return code.equals("NotFound");
+      return errorCode(reply).equals("NotFound");
     }
     String present = read(search, reply, AzureResource.class).properties().vmId();
     return present != null && !present.equalsIgnoreCase(machine.group(2));
+  }
+
+  private static String errorCode(Reply reply) {
+    return reply.read(body -> GSON.fromJson(body, Refused.class).error().code()).orElse("");
+  }
+
+  void noteRegion(AzureResource machine) {
+    regions.add(machine.region());
+  }
+
+  /** The state of any machine in the noted regions; empty if another one has taken its path. */
+  Optional<State> state(PeerSearch search, String id) throws E2dException {
+    Matcher parts = ID.matcher(id);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    String path = parts.group(2) + AzureResource.PROVIDER + parts.group(1);
+    Reply reply = send(search, encoded(path) + AzureMachines.WITH_STATE);
+    if (reply.status() == 404 && errorCode(reply).endsWith("NotFound")) {
+      return Optional.empty();
+    }
+    AzureResource machine = read(search, reply, AzureResource.class);
+    boolean elsewhere = !regions.isEmpty() && !regions.contains(machine.region());
+    if (elsewhere || !machine.machineId().equals(id)) {
+      return Optional.empty();
+    }
+    if (!machine.hasKnownState()) {
+      throw search.failure(ErrorCode.UNREACHABLE, "cannot tell whether " + id + " is stopped");
+    }
+    return Optional.of(machine.state());
   }
 
   /** Reads all pages of a list. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
@@ -246,5 +247,14 @@ class AzureScaleSetTest extends DiscoveryContract {
     for (String type : List.of("Reboot", "Redeploy", "Freeze")) {
       assertEquals(MachineNotice.NONE, noticeOf(type, "etcd_1"));
     }
+  }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    cloud.uniform(cloud.set("old", "Uniform", Map.of()), "10.0.0.1", "deallocated");
+    DiscoveryProvider.Query old =
+        new DiscoveryProvider.Query(Map.of("name", "old"), GOSSIP_PORT, query().deadline());
+    String id = provider.machines(old, Set.of()).orElseThrow().get(0).id();
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
   }
 }

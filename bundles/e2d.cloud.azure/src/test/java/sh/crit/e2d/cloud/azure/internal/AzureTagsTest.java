@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.contracts.discovery.DiscoveryContract;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
@@ -147,5 +148,26 @@ class AzureTagsTest extends DiscoveryContract {
     find(matches());
     assertEquals(MachineNotice.NONE, provider.notice(query()));
     assertEquals(1, cloud.count("scheduledevents"));
+  }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    String id = listedBy(providerOf(List.of("10.0.0.1"))).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    String path = FakeAzure.GROUP + AzureMachines.MACHINES + "/vm2";
+    cloud.field(path, "tags", Map.of());
+    cloud.property(
+        path, "instanceView", Map.of("statuses", List.of(Map.of("code", "PowerState/stopped"))));
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
+    assertEquals(Optional.empty(), provider.state(query(), "../" + id));
+    assertEquals(Optional.empty(), provider.state(query(), id.replace("@", "0@")));
+    cloud.property(path, "instanceView", Map.of());
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+    cloud.field(path, "location", "eastus");
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.resources.remove(path);
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.api.fault = (request, usual) -> FakeAzure.error(404, "");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
   }
 }

@@ -4,13 +4,18 @@ import com.google.gson.Gson;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -28,11 +33,15 @@ final class ComputeApi implements AutoCloseable {
   private static final Gson GSON = new Gson();
 
   private static final Set<String> PARTIAL = Set.of("UNREACHABLE", "PARTIAL_SUCCESS");
+  private static final Pattern ID = Pattern.compile("([\\w-]+)/([0-9]+)@(\\w[\\w.:-]*)");
 
   private final Map<String, String> environment;
   private final GoogleCredentials credentials;
   private final HttpApi http;
   private final Tokens tokens = new Tokens();
+
+  /** The regions, each with its project, in which matching machines were listed. */
+  private final Set<String> regions = new HashSet<>();
 
   record Managed(List<Action> managedInstances) {
     Managed {
@@ -129,6 +138,32 @@ final class ComputeApi implements AutoCloseable {
   boolean denies(PeerSearch search, String project, String key) throws E2dException {
     String path = "projects/" + project + "/zones/" + key.replace("/", "/instances/");
     return key.matches("[\\w-]+/[0-9]+") && instance(search, path).isEmpty();
+  }
+
+  void noteRegion(CloudMachine machine) {
+    if (machine.state() != State.GONE) {
+      regions.add(region(machine.id()));
+    }
+  }
+
+  /** Turns {@code us-east1-b/42@project} into {@code us-east1-@project}. */
+  private static String region(String id) {
+    return id.replaceFirst("\\w+/[0-9]+", "");
+  }
+
+  /** The state of any instance in the noted regions. REPAIRING, as in an outage, is no answer. */
+  Optional<State> state(PeerSearch search, String id) throws E2dException {
+    Matcher parts = ID.matcher(id);
+    boolean elsewhere = !regions.isEmpty() && !regions.contains(region(id));
+    if (elsewhere || !parts.matches()) {
+      return Optional.empty();
+    }
+    Optional<GoogleInstance> found =
+        instance(search, parts.replaceFirst("projects/$3/zones/$1/instances/$2"));
+    if (found.filter(each -> each.state() == State.STOPPED && !each.isOff()).isPresent()) {
+      throw search.failure(ErrorCode.UNREACHABLE, "cannot tell whether " + id + " is stopped");
+    }
+    return found.map(GoogleInstance::state);
   }
 
   /**

@@ -46,7 +46,7 @@ record GoogleInstance(
             .flatMap(List::stream)
             .findFirst()
             .map(nic -> nic.networkIP() == null ? nic.ipv6Address() : nic.networkIP());
-    if (OFF.matcher(status).matches()) {
+    if (isOff()) {
       search.leaveOut("instance " + name, "its status is " + status);
     } else if (address.isEmpty()) {
       search.leaveOut("instance " + name, "it has no internal address");
@@ -62,8 +62,12 @@ record GoogleInstance(
         deleting ? State.TERMINATING : state());
   }
 
+  boolean isOff() {
+    return OFF.matcher(status).matches();
+  }
+
   /** TERMINATED means stopped, and STOPPING does not tell a deletion from a stop. */
-  private State state() {
+  State state() {
     return switch (status) {
       case "PENDING", "PROVISIONING", "STAGING" -> State.STARTING;
       case "RUNNING" -> State.RUNNING;

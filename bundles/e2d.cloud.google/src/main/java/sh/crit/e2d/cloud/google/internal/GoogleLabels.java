@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
@@ -80,7 +81,14 @@ public final class GoogleLabels implements DiscoveryProvider {
 
   @Override
   public Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
-    return Optional.of(census.machines(ComputeApi.search(query), ids));
+    List<CloudMachine> machines = census.machines(ComputeApi.search(query), ids);
+    machines.forEach(api::noteRegion);
+    return Optional.of(machines);
+  }
+
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    return api.state(ComputeApi.search(query), id);
   }
 
   @Override

@@ -171,4 +171,13 @@ class GoogleInstanceGroupTest extends DiscoveryContract {
     assertTrue(callsGone(racing, id));
     racing.close();
   }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    String id = listedBy(providerOf(List.of("10.0.0.1"))).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    cloud.groups.put("regions/r/instanceGroups/etcd", List.of());
+    cloud.instances.get(1).put("status", "STAGING");
+    assertEquals(Optional.of(State.STARTING), provider.state(query(), id));
+  }
 }

@@ -178,4 +178,21 @@ class GoogleLabelsTest extends DiscoveryContract {
     cloud.metadata.put("instance/preempted", "<html>");
     assertThrows(E2dException.class, () -> provider.notice(query()));
   }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    String id = listedBy(providerOf(List.of("10.0.0.1"))).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    cloud.instances.get(1).putAll(Map.of("labels", Map.of(), "status", "TERMINATED"));
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
+    cloud.instances.get(1).put("status", "REPAIRING");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+    cloud.instances.remove(1);
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.api.fault = (request, usual) -> Told.of(404, "<html>");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+    assertEquals(Optional.empty(), provider.state(query(), "../" + id));
+    assertEquals(Optional.empty(), provider.state(query(), "us-east1-" + id));
+    assertEquals(Optional.empty(), provider.state(query(), id.replace("@own", "@other")));
+  }
 }

@@ -17,6 +17,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -52,12 +53,22 @@ public final class HetznerLabels implements DiscoveryProvider {
   private final Map<String, String> environment;
   private final LongSupplier nanos;
   private final MachineCensus census;
+
+  /** The network zones in which matching machines were listed. */
+  private final Set<String> regions = new HashSet<>();
+
   private volatile long restsUntil;
 
   record Page(List<HetznerServer> servers, Meta meta) {
     Page {
       servers = List.copyOf(servers);
       Objects.requireNonNull(meta.pagination());
+    }
+  }
+
+  record Single(HetznerServer server) {
+    Single {
+      Objects.requireNonNull(server);
     }
   }
 
@@ -102,6 +113,21 @@ public final class HetznerLabels implements DiscoveryProvider {
     return Optional.of(census.machines(search(query), ids));
   }
 
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    if (!id.matches("[0-9]+(@[0-9]+)?")) {
+      return Optional.empty();
+    }
+    PeerSearch search = search(query);
+    Optional<HetznerServer> found =
+        server(search, id.split("@", -1)[0])
+            .filter(server -> regions.isEmpty() || regions.contains(server.region()));
+    if (found.filter(server -> server.status().equals("unknown")).isPresent()) {
+      throw search.failure(ErrorCode.UNREACHABLE, "cannot tell whether " + id + " is stopped");
+    }
+    return found.map(HetznerServer::state);
+  }
+
   private void list(PeerSearch search) throws E2dException {
     Optional<String> selector = search.match("selector");
     String address = search.match("address").orElse("private");
@@ -117,6 +143,7 @@ public final class HetznerLabels implements DiscoveryProvider {
     }
     for (HetznerServer server : servers(selector.get(), search)) {
       Optional<String> host = address.equals("private") ? server.inside(network) : server.outside();
+      regions.add(server.region());
       search.describe(server.machineId(), host, server.zone(), server.state());
       if (OFF.contains(server.status())) {
         search.leaveOut(server.label(), "its status is " + server.status());
@@ -155,17 +182,18 @@ public final class HetznerLabels implements DiscoveryProvider {
   }
 
   private boolean denies(PeerSearch search, String number) throws E2dException {
-    if (!number.matches("[0-9]+")) {
-      return false;
-    }
+    return number.matches("[0-9]+") && server(search, number).isEmpty();
+  }
+
+  /** Empty only if the API itself, and not a proxy, says that there is no such server. */
+  private Optional<HetznerServer> server(PeerSearch search, String number) throws E2dException {
     Reply reply = get(search, "/servers/" + number);
-    if (reply.status() == 404) {
-      return reply
-          .read(body -> "not_found".equals(GSON.fromJson(body, Refused.class).error().code()))
-          .orElse(false);
-    }
-    read(search, reply, Object.class);
-    return false;
+    boolean denied =
+        reply.status() == 404
+            && reply
+                .read(body -> "not_found".equals(GSON.fromJson(body, Refused.class).error().code()))
+                .orElse(false);
+    return denied ? Optional.empty() : Optional.of(read(search, reply, Single.class).server());
   }
 
   private Reply get(PeerSearch search, String path) throws E2dException {

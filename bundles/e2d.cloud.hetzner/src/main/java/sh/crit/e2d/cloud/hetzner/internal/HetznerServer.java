@@ -20,7 +20,7 @@ record HetznerServer(
     privateNet = privateNet == null ? List.of() : List.copyOf(privateNet);
   }
 
-  record Location(String name) {}
+  record Location(String name, @SerializedName("network_zone") String region) {}
 
   record PublicNet(Net ipv4) {}
 
@@ -44,6 +44,10 @@ record HetznerServer(
 
   String zone() {
     return location == null ? null : location.name();
+  }
+
+  String region() {
+    return location == null ? null : location.region();
   }
 
   State state() {

@@ -284,4 +284,22 @@ class HetznerLabelsTest extends DiscoveryContract {
     cloud.servers.get(0).put("private_net", List.of(FakeHetzner.net(7, "10.0.0.2")));
     assertFalse(callsGone(provider, id), "this may be another project");
   }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    DiscoveryProvider provider = providerOf(List.of("10.0.0.1"));
+    String id = listedBy(provider).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    cloud.servers.get(0).putAll(Map.of("labels", Map.of(), "status", "off"));
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
+    assertEquals(Optional.empty(), provider.state(query(), "../" + id));
+    cloud.servers.get(0).put("status", "unknown");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+    cloud.servers.get(0).put("location", Map.of("name", "ash", "network_zone", "us-east"));
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.servers.remove(0);
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.notFound = "<html>";
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+  }
 }

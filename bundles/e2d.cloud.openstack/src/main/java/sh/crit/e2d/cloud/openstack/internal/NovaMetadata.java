@@ -33,6 +33,7 @@ import sh.crit.e2d.spi.http.Reply;
 public final class NovaMetadata implements DiscoveryProvider {
   private static final String OPERATION = "discovery.openstack";
   private static final String NETWORK = "network";
+  private static final String REMEDY = "the user needs the role reader in the project";
   private static final Gson GSON = new Gson();
 
   /** In any other status, such as MIGRATING or ERROR, a server may run with its data. */
@@ -55,6 +56,8 @@ public final class NovaMetadata implements DiscoveryProvider {
       links = links == null ? List.of() : List.copyOf(links);
     }
   }
+
+  record Single(Server server) {}
 
   record Link(String rel) {}
 
@@ -113,6 +116,33 @@ public final class NovaMetadata implements DiscoveryProvider {
     return Optional.of(census.machines(new PeerSearch(query, OPERATION, "Nova"), ids));
   }
 
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    if (!id.matches("[\\w-]+")) {
+      return Optional.empty();
+    }
+    PeerSearch search = new PeerSearch(query, OPERATION, "Nova");
+    Reply reply = get("/servers/" + id, "2.1", search);
+    if (reply.status() == 404
+        && reply
+            .read(body -> GSON.fromJson(body, JsonObject.class).get("itemNotFound"))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    Server server =
+        search.read(
+            reply,
+            body -> GSON.fromJson(body, Single.class).server(),
+            NovaMetadata::reason,
+            REMEDY);
+    return switch (server.status()) {
+      case "DELETED", "SOFT_DELETED" -> Optional.empty();
+      case "ERROR", "UNKNOWN" ->
+          throw search.failure(ErrorCode.UNREACHABLE, "cannot tell whether " + id + " is stopped");
+      default -> Optional.of(server.state());
+    };
+  }
+
   private void list(PeerSearch search) throws E2dException {
     Map<String, String> wanted = new HashMap<>(search.matches());
     wanted.remove(NETWORK);
@@ -152,10 +182,7 @@ public final class NovaMetadata implements DiscoveryProvider {
       throw search.failure(ErrorCode.UNREACHABLE, "changed its list while it was read");
     }
     return search.read(
-        reply,
-        body -> GSON.fromJson(body, Page.class),
-        NovaMetadata::reason,
-        "the user needs the role reader in the project");
+        reply, body -> GSON.fromJson(body, Page.class), NovaMetadata::reason, REMEDY);
   }
 
   private Reply get(String path, String version, PeerSearch search) throws E2dException {

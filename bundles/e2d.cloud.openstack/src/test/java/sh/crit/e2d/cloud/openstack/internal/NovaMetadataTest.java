@@ -171,4 +171,20 @@ class NovaMetadataTest extends DiscoveryContract {
 
     assertThrows(E2dException.class, () -> listedBy(provider));
   }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    String id = listedBy(providerOf(List.of("10.0.0.1"))).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    cloud.servers.get(0).putAll(Map.of("metadata", Map.of(), "status", "SHUTOFF"));
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
+    assertEquals(Optional.empty(), provider.state(query(), "../" + id));
+    assertEquals(Optional.empty(), provider.state(query(), "id-9"));
+    cloud.servers.get(0).put("status", "UNKNOWN");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+    cloud.servers.get(0).put("status", "SOFT_DELETED");
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.api.fault = (request, usual) -> Told.of(404, "<html>");
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+  }
 }

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
@@ -81,6 +82,13 @@ public final class AutoScalingGroup implements DiscoveryProvider {
               .filter(member -> !member.isDetached())
               .toList();
       return Optional.of(new Instances(calls).machines(members, ids));
+    }
+  }
+
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    try (AwsCalls calls = new AwsCalls(platform, query.deadline())) {
+      return new Instances(calls).state(id, hooks);
     }
   }
 

@@ -12,6 +12,7 @@ import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
@@ -69,6 +70,13 @@ public final class AwsTags implements DiscoveryProvider {
       List<GroupInstance> members = hooks.states(new AutoScalingApi(calls), instances.grouped());
       ungrouped = !instances.ids().isEmpty() && instances.grouped().isEmpty();
       return Optional.of(instances.machines(members, ids));
+    }
+  }
+
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    try (AwsCalls calls = new AwsCalls(platform, query.deadline())) {
+      return new Instances(calls).state(id, hooks);
     }
   }
 

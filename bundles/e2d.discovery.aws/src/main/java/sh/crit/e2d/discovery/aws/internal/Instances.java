@@ -164,4 +164,13 @@ final class Instances {
     }
     return List.copyOf(machines.values());
   }
+
+  /** Returns the state of any instance of this account and region, unless it is in a warm pool. */
+  Optional<State> state(String id, LifecycleHooks hooks) throws E2dException {
+    readKnown(Stream.of(id));
+    return machines(hooks.states(new AutoScalingApi(calls), grouped()), Set.of()).stream()
+        .filter(machine -> machine.id().equals(id))
+        .findFirst()
+        .map(CloudMachine::state);
+  }
 }

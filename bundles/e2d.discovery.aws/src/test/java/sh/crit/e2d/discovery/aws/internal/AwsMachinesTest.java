@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ class AwsMachinesTest extends InGroup {
             : List.of(new CloudMachine(self.id, "10.0.0.1", self.zone, expected));
     assertEquals(all, machines(group, self.id));
     assertEquals(all, machines(tags, self.id));
+    assertEquals(Optional.ofNullable(expected), group.state(QUERY, self.id));
   }
 
   @Test
@@ -97,5 +99,16 @@ class AwsMachinesTest extends InGroup {
     machines(tags);
     assertFalse(tags.lifecycle(QUERY, id, Readiness.BUSY));
     assertEquals(List.of("DescribeInstances"), cloud.calls);
+  }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    FakeAws.Machine other = cloud.add("10.0.0.2", Map.of());
+    other.state = "stopped";
+    for (DiscoveryProvider provider : List.of(group, tags)) {
+      assertEquals(Optional.of(State.STOPPED), provider.state(QUERY, other.id));
+      assertEquals(Optional.empty(), provider.state(QUERY, "i-0f0f"));
+      assertEquals(Optional.empty(), provider.state(QUERY, "droplet-1"));
+    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.HttpApi;
@@ -68,6 +69,8 @@ final class DropletApi implements AutoCloseable {
     }
   }
 
+  private record Single(Droplet droplet) {}
+
   private record Meta(Integer total) {}
 
   private record Links(Pages pages) {}
@@ -105,17 +108,26 @@ final class DropletApi implements AutoCloseable {
 
   /** Whether the API says that the account has no droplet with this number. */
   boolean denies(String number, Duration deadline) throws E2dException {
-    if (!number.matches("[0-9]+")) {
-      return false;
-    }
+    return number.matches("[0-9]+") && droplet(number, deadline).isEmpty();
+  }
+
+  /** Empty only if the API itself, and not a proxy, says that there is no such droplet. */
+  Optional<Droplet> droplet(String number, Duration deadline) throws E2dException {
     Reply reply = http.ask(request("/" + number), deadline);
-    if (!reply.ok() && reply.status() != 404) {
-      throw refused(reply);
-    }
-    return reply.status() == 404
+    if (reply.status() == 404
         && reply
             .read(body -> "not_found".equals(gson.fromJson(body, Refused.class).id()))
-            .orElse(false);
+            .orElse(false)) {
+      return Optional.empty();
+    }
+    if (!reply.ok()) {
+      throw refused(reply);
+    }
+    return Optional.of(
+        reply
+            .read(body -> gson.fromJson(body, Single.class).droplet())
+            .filter(Droplet::isComplete)
+            .orElseThrow(() -> unreachable("sent an invalid droplet")));
   }
 
   /**

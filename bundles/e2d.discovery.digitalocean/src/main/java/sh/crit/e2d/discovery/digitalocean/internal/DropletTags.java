@@ -1,6 +1,7 @@
 package sh.crit.e2d.discovery.digitalocean.internal;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -28,6 +30,9 @@ public final class DropletTags implements DiscoveryProvider {
 
   private final DropletApi api;
   private final MachineCensus census;
+
+  /** The regions in which matching machines were listed. */
+  private final Set<String> regions = new HashSet<>();
 
   /** Uses the environment of this process. */
   @Activate
@@ -63,6 +68,16 @@ public final class DropletTags implements DiscoveryProvider {
     return Optional.of(census.machines(search(query), ids));
   }
 
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    if (!id.matches("[0-9]+@.+")) {
+      return Optional.empty();
+    }
+    return api.droplet(id.split("@", -1)[0], query.deadline())
+        .filter(droplet -> regions.isEmpty() || regions.contains(droplet.zone()))
+        .map(Droplet::state);
+  }
+
   private void list(PeerSearch search) throws E2dException {
     TreeSet<String> tags = new TreeSet<>();
     search
@@ -84,6 +99,7 @@ public final class DropletTags implements DiscoveryProvider {
       }
       if (droplet.missingTag(tags).isEmpty()) {
         String id = MachineCensus.id(api.scope(droplet), droplet.id().toString());
+        regions.add(droplet.zone());
         search.describe(id, droplet.address(), droplet.zone(), droplet.state());
       }
     }

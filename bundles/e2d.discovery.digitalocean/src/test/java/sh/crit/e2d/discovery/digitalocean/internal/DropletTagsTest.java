@@ -388,4 +388,20 @@ class DropletTagsTest extends DiscoveryContract {
     assertTrue(id.matches("3164494@[0-9a-f]{12}"), id);
     assertTrue(callsGone(racing(), id));
   }
+
+  @Test
+  void looksUpAMachineThatDoesNotMatch() throws Exception {
+    DiscoveryProvider provider = providerOf(List.of("10.0.0.1"));
+    String id = listedBy(provider).get(0).id();
+    assertEquals(Optional.of(State.RUNNING), provider.state(query(), id));
+    cloud.droplets.get(0).putAll(Map.of("tags", List.of(), "status", "off"));
+    assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
+    assertEquals(Optional.empty(), provider.state(query(), "../" + id));
+    cloud.droplets.get(0).put("region", Map.of("slug", "fra1"));
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.droplets.remove(0);
+    assertEquals(Optional.empty(), provider.state(query(), id));
+    cloud.notFound = "<html>";
+    assertThrows(E2dException.class, () -> provider.state(query(), id));
+  }
 }
