@@ -15,19 +15,30 @@ import sh.crit.e2d.api.model.MachineNotice;
  * @param own this node's machine when it was last listed
  * @param notice what is planned for this node's machine
  * @param shuttingDown whether the node has been told to stop
+ * @param unlisted the machines that the store's record names and discovery does not match
  */
 public record PlatformReport(
     Fact<List<CloudMachine>> machines,
     Optional<CloudMachine> own,
     MachineNotice notice,
-    boolean shuttingDown) {
+    boolean shuttingDown,
+    Unlisted unlisted) {
   /** For a discovery that knows only addresses. */
   public static final PlatformReport NONE =
       new PlatformReport(
           new Fact.Unknown<>("this type of discovery does not tell", "platform", 0),
           Optional.empty(),
           MachineNotice.NONE,
-          false);
+          false,
+          new Unlisted(List.of(), List.of()));
+
+  /**
+   * The results of lookups by ID, for {@link StoppedMachines} only.
+   *
+   * @param returning the machines that are stopped, or whose nodes may still be starting
+   * @param pending the IDs whose lookups are still awaited
+   */
+  public record Unlisted(List<CloudMachine> returning, List<String> pending) {}
 
   /** The machines that exist; none if that is not known. */
   public List<CloudMachine> existing() {

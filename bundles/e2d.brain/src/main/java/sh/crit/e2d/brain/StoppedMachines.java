@@ -13,8 +13,8 @@ import sh.crit.e2d.api.model.StoreStanding;
  * Finds the machines that may come back with the cluster's data. Discovery leaves out stopped
  * machines, so empty nodes would otherwise take their cluster for lost.
  *
- * <p>If the record in this node's own store names machines, only those count. Otherwise every
- * machine that the platform lists counts.
+ * <p>If the record in this node's own store names machines, only those count, even if discovery
+ * does not match them. Otherwise every machine that the platform lists counts.
  */
 public final class StoppedMachines {
   private final Observation seen;
@@ -38,11 +38,20 @@ public final class StoppedMachines {
         .toList();
   }
 
-  /** The listed machines that may come back, and on which no node is reachable. */
+  /** The machines that may come back, and on which no node is reachable. */
   public List<CloudMachine> unreachable() {
-    return platform.existing().stream()
-        .filter(machine -> mayComeBack(machine) && !hasNode(machine))
+    return Stream.concat(
+            platform.existing().stream().filter(StoppedMachines::mayComeBack),
+            platform.unlisted().returning().stream())
+        .filter(machine -> !hasNode(machine))
         .sorted(Comparator.comparing(CloudMachine::id))
+        .toList();
+  }
+
+  /** The IDs of the recorded machines whose lookups this node waits for. */
+  public List<String> pending() {
+    return platform.unlisted().pending().stream()
+        .filter(id -> !isAnnounced(id) && !placements.isForgotten(id))
         .toList();
   }
 

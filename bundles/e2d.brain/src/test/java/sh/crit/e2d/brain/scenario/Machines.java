@@ -19,6 +19,8 @@ import sh.crit.e2d.brain.PlatformReport;
 final class Machines {
   private final List<CloudMachine> listed = new ArrayList<>();
   private final List<Placement> placements = new ArrayList<>();
+  private final List<CloudMachine> unlisted = new ArrayList<>();
+  private final List<String> pending = new ArrayList<>();
   private boolean answers;
   private boolean fails;
   private Optional<CloudMachine> own = Optional.empty();
@@ -31,6 +33,11 @@ final class Machines {
       shuttingDown = words.accept("now");
     } else if (words.accept("knew")) {
       placements.addAll(placements(words));
+    } else if (words.accept("unlisted")) {
+      CloudMachine.State state = words.oneOf(CloudMachine.State.class);
+      Terms.nodes(words).forEach(n -> unlisted.add(new CloudMachine("m" + n, "", "", state)));
+    } else if (words.accept("looks-up")) {
+      Terms.nodes(words).forEach(n -> pending.add("m" + n));
     } else if (words.accept("fails")) {
       fails = true;
     } else if (words.accept("listed-self")) {
@@ -89,6 +96,7 @@ final class Machines {
         answers ? new Fact.Known<>(listed, "scenario", Facts.before(Duration.ZERO)) : unknown,
         own,
         notice,
-        shuttingDown);
+        shuttingDown,
+        new PlatformReport.Unlisted(unlisted, pending));
   }
 }

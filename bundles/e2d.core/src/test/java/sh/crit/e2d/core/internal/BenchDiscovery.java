@@ -28,6 +28,11 @@ record BenchDiscovery(MachineNotice notice) implements Discovery, Platform {
   }
 
   @Override
+  public Optional<CloudMachine.State> state(String id) {
+    return Optional.empty();
+  }
+
+  @Override
   public boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) {
     return true;
   }

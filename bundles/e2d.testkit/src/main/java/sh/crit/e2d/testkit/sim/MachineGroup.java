@@ -3,6 +3,7 @@ package sh.crit.e2d.testkit.sim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class MachineGroup {
   private final GroupPlan plan;
   private final List<GroupMachine> all = new ArrayList<>();
   private final List<String> zones = new ArrayList<>(ZONES);
+  private final Set<String> detached = new HashSet<>();
   private final long usualLag;
   private final long forgetsAfter;
   private Answers answers = Answers.WELL;
@@ -98,6 +100,11 @@ final class MachineGroup {
     zones.remove(zone);
   }
 
+  /** Leaves a machine out of the list while it is stopped, like one of another group. */
+  void detach(GroupMachine machine) {
+    detached.add(machine.id());
+  }
+
   void answer(Answers how) {
     sim.world().note("the platform answers %s", how);
     answers = how;
@@ -138,6 +145,16 @@ final class MachineGroup {
         .toList();
   }
 
+  /** Looks up a machine, whether or not it is listed. */
+  Optional<CloudMachine.State> state(String id) throws E2dException {
+    requireAnswer();
+    return all.stream()
+        .filter(m -> m.id().equals(id))
+        .findFirst()
+        .flatMap(this::told)
+        .map(GroupMachine.Phase::state);
+  }
+
   private Optional<CloudMachine> describe(
       GroupMachine machine, GroupMachine.Phase phase, Set<String> ids) {
     boolean stopped = phase.state() == CloudMachine.State.STOPPED;
@@ -147,8 +164,9 @@ final class MachineGroup {
       return Optional.of(CloudMachine.gone(machine.id()))
           .filter(m -> known && ids.contains(m.id()));
     }
-    return answers == Answers.WITH_NOBODY
-            || (stopped && sim.variant().has(Variant.Flaw.HIDES_STOPPED))
+    boolean hidden =
+        detached.contains(machine.id()) || sim.variant().has(Variant.Flaw.HIDES_STOPPED);
+    return answers == Answers.WITH_NOBODY || (stopped && hidden)
         ? Optional.empty()
         : Optional.of(
             new CloudMachine(

@@ -96,6 +96,11 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
   /** All machines are stopped, and empty ones come. The old ones then start, or are given up. */
   void stopAll() {
     List<GroupMachine> stopped = group.staying();
+    if (run.toss()) {
+      // Only the store's record leads to these machines, so it needs time to name all of them.
+      run.pass(30);
+      stopped.forEach(group::detach);
+    }
     stopped.forEach(GroupMachine::stop);
     run.pass(run.between(0, 30));
     run.fillTo(plan.size());

@@ -17,6 +17,11 @@ record SimPlatform(MachineGroup group, GroupMachine own, Variant variant) implem
   }
 
   @Override
+  public Optional<CloudMachine.State> state(String id) throws E2dException {
+    return variant.has(Variant.Flaw.HIDES_STOPPED) ? Optional.empty() : group.state(id);
+  }
+
+  @Override
   public MachineNotice notice() {
     return group.plan().has(GroupPlan.Support.NOTICES) ? own.notice() : MachineNotice.NONE;
   }

@@ -35,6 +35,17 @@ public final class StoppedMachineRule {
                     .wait(NodeStatus.WAITING, REASON, waits));
   }
 
+  /** Comes after the question to the store's owner, so that the two waits overlap. */
+  public static Optional<Decision> awaitLookups(RuleContext context) {
+    return new StoppedMachines(context.spec(), context.seen(), context.nowNanos())
+        .pending().stream()
+            .findFirst()
+            .filter(any -> BackupChoice.instead(context) == 0)
+            .map(id -> WaitingState.MOMENT.of("the platform to report the state of machine " + id))
+            .map(
+                what -> new DecisionBuilder(context, Situation.WAITS_FOR_NODES).wait(REASON, what));
+  }
+
   private static List<Awaited> awaited(RuleContext context) {
     StoppedMachines machines =
         new StoppedMachines(context.spec(), context.seen(), context.nowNanos());

@@ -107,6 +107,7 @@ public final class NoClusterRules {
         .or(() -> awaitFullList(context))
         .or(() -> StoppedMachineRule.decide(context))
         .or(() -> FoundingFromBackup.awaitOwner(context))
+        .or(() -> StoppedMachineRule.awaitLookups(context))
         .orElseGet(() -> Founding.decide(context));
   }
 

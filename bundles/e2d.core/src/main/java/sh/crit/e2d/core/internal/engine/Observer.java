@@ -172,6 +172,7 @@ final class Observer {
       Optional<Observation.StepReport> lastStep) {
     Fact<StoreStanding> standing = owner.standing(config, state, data.fact());
     rereadAfterOwner(standing);
+    platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
     List<PeerSighting> heard = parts.gossip().sightings();
     return new Observation(
         self,

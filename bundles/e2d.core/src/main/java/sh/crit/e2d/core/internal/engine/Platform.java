@@ -16,6 +16,8 @@ public interface Platform {
   /** Hosts have the form in which their nodes announce them. */
   Optional<List<CloudMachine>> machines(Set<String> ids) throws E2dException;
 
+  Optional<CloudMachine.State> state(String id) throws E2dException;
+
   MachineNotice notice() throws E2dException;
 
   boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) throws E2dException;

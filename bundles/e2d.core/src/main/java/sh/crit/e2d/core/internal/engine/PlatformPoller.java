@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.model.NodeInfo;
@@ -44,6 +45,7 @@ final class PlatformPoller {
   private final FactPoller<Optional<List<CloudMachine>>> machines;
   private final FactPoller<MachineNotice> notices;
   private final LifecycleReporter lifecycle;
+  private final MachineLookups lookups;
   private Optional<CloudMachine> own = Optional.empty();
   private MachineNotice announced = MachineNotice.NONE;
   private boolean asked;
@@ -60,10 +62,23 @@ final class PlatformPoller {
     this.machines = new FactPoller<>(scheduler, "platform", this::listed);
     this.notices = new FactPoller<>(scheduler, "notice", this::noticed);
     this.lifecycle = new LifecycleReporter(scheduler);
+    this.lookups = new MachineLookups(scheduler, onNews);
   }
 
   private boolean tells() {
     return platform.isPresent() && machines.fact().value().filter(Optional::isEmpty).isEmpty();
+  }
+
+  /** Selects the machines to look up. Precedes a decision, which must know what is pending. */
+  void follow(Fact<StoreStanding> store, Fact<DataDescriptor> data, boolean hasCluster) {
+    if (hasCluster || data.value().filter(DataDescriptor::isIntact).isPresent()) {
+      lookups.clear();
+    } else if (data.value().isPresent()) {
+      store
+          .value()
+          .ifPresent(
+              standing -> lookups.follow(standing, report().machines().value().orElse(List.of())));
+    }
   }
 
   PlatformReport report() {
@@ -77,7 +92,7 @@ final class PlatformPoller {
             : new Fact.Unknown<>(
                 fact.problem(), fact.source(), fact.atNanos(), !asked || !askedForNotice);
     return new PlatformReport(
-        list, own, notice(list.value().orElse(List.of())), shutdown.isPresent());
+        list, own, notice(list.value().orElse(List.of())), shutdown.isPresent(), lookups.report());
   }
 
   /** A machine that is called gone while it runs believes that only when it is shut down. */
@@ -164,6 +179,7 @@ final class PlatformPoller {
         });
     if (tells()) {
       notices.poll(NOTICE_INTERVAL, platform.get()::notice);
+      lookups.poll(platform.get()::state);
       if (machines.fact().value().isPresent() || own.isPresent()) {
         lifecycle.poll(platform.get(), at);
       }

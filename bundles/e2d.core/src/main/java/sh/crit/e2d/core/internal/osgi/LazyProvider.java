@@ -9,6 +9,7 @@ import org.osgi.framework.ServiceReference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
@@ -35,6 +36,11 @@ final class LazyProvider implements DiscoveryProvider {
   @Override
   public Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
     return provider().machines(query, ids);
+  }
+
+  @Override
+  public Optional<State> state(Query query, String id) throws E2dException {
+    return provider().state(query, id);
   }
 
   @Override

@@ -26,6 +26,11 @@ final class ProviderPlatform implements Platform {
   /** Other nodes wait 25 seconds for the findings, and this may pass twice. */
   private static final Duration DOCTOR_DEADLINE = Duration.ofSeconds(10);
 
+  /** Lookups that hang must leave the provider to discovery, which waits 20 seconds for it. */
+  private static final Duration LOOKUP_WAIT = Duration.ofSeconds(12);
+
+  private static final Duration LOOKUP_DEADLINE = Duration.ofSeconds(4);
+
   private static final String CHECK = "platform";
 
   private final Selector selector;
@@ -78,6 +83,13 @@ final class ProviderPlatform implements Platform {
   private List<CloudMachine> announced(List<CloudMachine> found, Query query) {
     AddressForms forms = new AddressForms(told.get());
     return found.stream().map(machine -> forms.of(machine, query.defaultPort())).toList();
+  }
+
+  @Override
+  public Optional<CloudMachine.State> state(String id) throws E2dException {
+    Target target = selector.selected();
+    Query query = target.within(LOOKUP_DEADLINE);
+    return target.handle().ask(query, LOOKUP_WAIT, provider -> provider.state(query, id));
   }
 
   @Override

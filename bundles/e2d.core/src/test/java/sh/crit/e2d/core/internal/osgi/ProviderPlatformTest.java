@@ -54,6 +54,11 @@ class ProviderPlatformTest {
     }
 
     @Override
+    public Optional<CloudMachine.State> state(Query query, String id) {
+      return Optional.of(CloudMachine.State.valueOf(id));
+    }
+
+    @Override
     public MachineNotice notice(Query query) {
       return notice;
     }
@@ -136,5 +141,12 @@ class ProviderPlatformTest {
     assertEquals(
         List.of(new Finding("n1", "platform", Result.WARNING, "a", "mend it")),
         providers.findings("n1"));
+  }
+
+  @Test
+  void aFailedLookupPausesNothingElse() throws Exception {
+    assertThrows(E2dException.class, () -> platform.state("invalid"));
+    assertEquals(Optional.of(CloudMachine.State.STOPPED), platform.state("STOPPED"));
+    assertEquals(Optional.of(List.of()), platform.machines(Set.of()));
   }
 }
