@@ -161,10 +161,11 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.drilled().filter(Entry.RestoreTest::passed).map(Sidecar::drill).orElse(null),
             entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
             entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement()),
-            entry
-                .damagedAfter()
-                .map(end -> new LastGood(end.revision(), end.time().toString()))
-                .orElse(null)));
+            lastGood(entry).orElse(null)));
+  }
+
+  private static Optional<LastGood> lastGood(Entry entry) {
+    return entry.damagedAfter().map(end -> new LastGood(end.revision(), end.time().toString()));
   }
 
   /**
