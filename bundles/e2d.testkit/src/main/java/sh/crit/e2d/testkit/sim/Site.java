@@ -29,7 +29,7 @@ final class Site {
     this.machines = machines;
   }
 
-  /** Returns some of its machines, which are switched on and off by themselves from now on. */
+  /** Returns some of its machines, which are switched on and off separately from now on. */
   Site part(int from, int to) {
     Site part = new Site(sim, machines.subList(from, to));
     part.on = on;
@@ -162,8 +162,15 @@ final class Site {
         > machines.size();
   }
 
+  /** A member with 1.0.0 never stops its etcd, which has no quorum without the others. */
   boolean waitsForOrder() {
-    return all(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES));
+    return machines.stream()
+        .filter(m -> !m.runsFirstRelease())
+        .allMatch(
+            m ->
+                m.snapshot()
+                    .filter(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
+                    .isPresent());
   }
 
   /** Whether all of its nodes have found this out about the store. */

@@ -68,6 +68,11 @@ class TwoSitesSimTest {
   }
 
   @Test
+  void aLateMemberOfAReplacedClusterDoesNotStart() {
+    assertDoesNotThrow(() -> new TwoSites(5240, Variant.REAL).run());
+  }
+
+  @Test
   void aSlowStartIsNotTakenForASilentStore() {
     assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).returnSlowly());
   }

@@ -3,6 +3,7 @@ package sh.crit.e2d.brain.internal.context;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -103,6 +104,20 @@ public final class StoreOwners {
     DataDescriptor own = context.data();
     return context.clusterPeers().stream()
         .filter(p -> own.members().stream().anyMatch(m -> p.data().isOf(own.clusterId(), m.id())))
+        .flatMap(p -> successorOf(p).stream())
+        .findFirst()
+        .map(successor -> replacedBy(context, successor));
+  }
+
+  /**
+   * Refuses to finish a restore that the other nodes have finished, and that was replaced since.
+   */
+  public static Optional<Decision> refuseLateMember(RuleContext context, Ballot ballot) {
+    return context.clusterPeers().stream()
+        .filter(
+            p ->
+                !isOwner(context)
+                    && ballot.founders().stream().anyMatch(f -> f.peerUrl().equals(p.peerUrl())))
         .flatMap(p -> successorOf(p).stream())
         .findFirst()
         .map(successor -> replacedBy(context, successor));

@@ -127,9 +127,12 @@ public final class FoundingFromBackup {
     if (hasBegun(context, ballot)) {
       boolean replaced =
           context.store().value().filter(s -> s.trace() != RestoreTrace.NONE).isPresent();
-      return replaced || context.store().isPending()
-          ? StoreOwners.beforeStart(context)
-          : StoreOwners.claim(context);
+      return StoreOwners.refuseLateMember(context, ballot)
+          .or(
+              () ->
+                  replaced || context.store().isPending()
+                      ? StoreOwners.beforeStart(context)
+                      : StoreOwners.claim(context));
     }
     // Unless only other nodes can read the store, one of the founders claims it first.
     boolean received =
