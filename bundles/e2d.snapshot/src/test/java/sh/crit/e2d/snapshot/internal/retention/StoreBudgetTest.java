@@ -17,7 +17,7 @@ class StoreBudgetTest {
       long seed, long size, long database, long threshold, boolean etcd, long held, long next) {
     static Setup of(long seed) {
       SplittableRandom random = new SplittableRandom(seed);
-      long size = random.nextLong(200, 400) * MIB << random.nextInt(14);
+      long size = (random.nextLong(200, 400) * MIB) << random.nextInt(14);
       long database = random.nextLong(size / 10) >> random.nextInt(10);
       long threshold = size / 20 * random.nextInt(4);
       long next = 1 + database / random.nextInt(1, 10);
