@@ -68,6 +68,8 @@ final class StoreLedger {
               s ->
                   claim.equals(listedFor)
                       && timing.elapsed().minus(s.when()).compareTo(maxAge) < 0);
+      // The first backup of an emptied store may leave the record as it is.
+      recent = recent.filter(s -> record.isEmpty() || s.listing().head().isPresent());
       Listing listing = recent.isPresent() ? recent.get().listing() : catalog.listing();
       if (recent.isEmpty()) {
         saw(listing);
