@@ -191,16 +191,14 @@ public record Listing(
     String others =
         entries.stream()
             .filter(e -> e.origin().timeline().diverged() && !e.time().isBefore(now.minus(SHARED)))
-            .filter(e -> !e.sameCluster(current.get()))
+            .filter(e -> !e.sameCluster(current.get()) && !isDivergedFromOwnId(e))
             .map(e -> HexId.format(e.origin().clusterId()))
             .distinct()
             .collect(Collectors.joining(" and "));
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            (": several clusters store backups here, and a restore uses those of %s. Give %s a"
-                    + " snapshot.file of its own, or have it take over by running there: e2d"
-                    + " snapshot --replace-newer")
+            ": several clusters have stored backups here within a day, and a restore uses those of %s. If %s still runs, give it a snapshot.file of its own. Only if it is the real one, run there: e2d snapshot --replace-newer"
                 .formatted(HexId.format(current.get().origin().clusterId()), others));
   }
 

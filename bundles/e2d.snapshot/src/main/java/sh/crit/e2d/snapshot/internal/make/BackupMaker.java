@@ -253,8 +253,7 @@ public final class BackupMaker {
     majority.warnIfDisputed(entry, progress);
     if (entry.origin().timeline().diverged()) {
       progress.accept(
-          "restores use another history in this store, not this backup; to change"
-              + " that: e2d snapshot --replace-newer");
+          "restores use another history in this store, not this backup; only if this cluster is the real one, change that: e2d snapshot --replace-newer");
     }
   }
 
