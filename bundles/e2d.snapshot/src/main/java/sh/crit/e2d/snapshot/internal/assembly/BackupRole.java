@@ -1,7 +1,9 @@
 package sh.crit.e2d.snapshot.internal.assembly;
 
+import java.util.Optional;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
+import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.WatchedMember;
 import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;
@@ -22,8 +24,8 @@ enum BackupRole {
     }
 
     @Override
-    HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks) {
-      return new NodeHistory(settings.files(), settings.url(), member);
+    HistoryWitness witness(BackupSettings settings, Recorder.Sources sources) {
+      return new NodeHistory(settings.files(), settings.url(), sources.member());
     }
 
     @Override
@@ -53,8 +55,9 @@ enum BackupRole {
     }
 
     @Override
-    HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks) {
-      return new CompanionHistory(settings.files().companionHistory(), member, chunks);
+    HistoryWitness witness(BackupSettings settings, Recorder.Sources sources) {
+      return new CompanionHistory(
+          settings.files().companionHistory(), new HistoryProbe(sources, Optional.empty()));
     }
 
     @Override
@@ -72,7 +75,7 @@ enum BackupRole {
 
   abstract OwnMember member(BackupSettings settings, NodeParts parts);
 
-  abstract HistoryWitness witness(BackupSettings settings, OwnMember member, ChunkStore chunks);
+  abstract HistoryWitness witness(BackupSettings settings, Recorder.Sources sources);
 
   abstract BackupDuty duty(StoreParts store);
 

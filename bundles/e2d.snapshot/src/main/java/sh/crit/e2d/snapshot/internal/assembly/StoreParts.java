@@ -73,9 +73,10 @@ final class StoreParts {
         new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
     chains = new Chains(chunks);
     points = new Points(chains, chunks);
-    history = new HistoryTracker(role.witness(settings, member, chunks), parts.takesTurns());
     Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
-    known = KnownStore.of(settings.url(), stores, settings, timing).seenFrom(history::viewpoint);
+    KnownStore plain = KnownStore.of(settings.url(), stores, settings, timing);
+    history = new HistoryTracker(role.witness(settings, sources(plain::open)), parts.takesTurns());
+    known = plain.seenFrom(history::viewpoint);
     source = RestoreSource.of(settings, known);
     reader = new BackupReader(parts.cipher(), settings.caKey());
     pruner = new Pruner(settings, points, timing);

@@ -28,6 +28,13 @@ public record HistoryProbe(Recorder.Sources sources, Optional<Path> database) {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryProbe.class);
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
+  /** Opens the store, and compares the member with a backup and its changes. */
+  public Lineage compare(Listing listing, Entry backup) throws E2dException {
+    try (Catalog catalog = sources.store().open()) {
+      return compare(catalog, listing, sources.chains().follow(catalog, backup));
+    }
+  }
+
   public Lineage compare(Catalog catalog, Listing listing, Chain chain) throws E2dException {
     boolean sameEnd = false;
     try {

@@ -17,7 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
@@ -37,9 +37,10 @@ public final class CompanionHistory implements HistoryWitness {
 
   private final Path file;
   private final OwnMember member;
-  private final ChunkStore chunks;
+  private final HistoryProbe probe;
   private final SavedRecord<Known> saved;
   private Origin seen = Origin.UNKNOWN;
+  private volatile String probedFor = "";
   private List<Object> comparedAt = List.of();
   private OwnMember.Lineage compared = OwnMember.Lineage.UNKNOWN;
 
@@ -50,7 +51,7 @@ public final class CompanionHistory implements HistoryWitness {
    * @param continued the last timeline that it has continued
    * @param left the timeline of its own ID that it does not continue; or empty
    * @param leftAt its last revision since, until it reached that of the timeline
-   * @param leftTerm its term at that revision
+   * @param leftTerm its term at that revision, which only 1.0.0 reads
    * @param members those with which it has continued, without those that it had when it left
    * @param leftHead the last backup of that timeline then; null if there is none, or from 1.0.0
    */
@@ -69,10 +70,10 @@ public final class CompanionHistory implements HistoryWitness {
     }
   }
 
-  public CompanionHistory(Path file, OwnMember member, ChunkStore chunks) {
+  public CompanionHistory(Path file, HistoryProbe probe) {
     this.file = file;
-    this.chunks = chunks;
-    this.member = member;
+    this.probe = probe;
+    this.member = probe.sources().member();
     this.saved = new SavedRecord<>(file, Known.class, Known.NONE);
   }
 
@@ -131,10 +132,23 @@ public final class CompanionHistory implements HistoryWitness {
         .leaving(decided instanceof HistoryRelation.Diverged ? listing.timeline() : 0);
   }
 
+  /** A diverged backup may be of a rehearsal, so it is only the occasion to compare the data. */
+  @Override
+  public boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException {
+    Optional<String> occasion = listing.divergedHead().map(e -> e.id() + "/" + cluster.term());
+    if (occasion.isEmpty() || occasion.get().equals(probedFor) || listing.viewpoint().diverged()) {
+      return false;
+    }
+    OwnMember.Lineage found = probe.compare(listing, listing.head().orElseThrow());
+    probedFor = occasion.get();
+    return found == OwnMember.Lineage.OTHER;
+  }
+
   @Override
   public Claimant withOrigin(
       Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
-    boolean exported = new ExportMarks(chunks, catalog).isOriginOf(listing, member.origin());
+    boolean exported =
+        new ExportMarks(probe.sources().chunks(), catalog).isOriginOf(listing, member.origin());
     // Without a backup, nothing shows that the cluster continues a former owner with its ID.
     Party party =
         listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
@@ -193,8 +207,8 @@ public final class CompanionHistory implements HistoryWitness {
       return Set.of(Evidence.CONTRADICTS_STORE);
     }
     if (hasDivergedFrom(head)) {
-      boolean leap = compared == OwnMember.Lineage.SAME || now.term() != known().leftTerm();
-      boolean remounted = leap && head.origin().revision() > known().leftAt();
+      boolean remounted =
+          head.origin().revision() > known().leftAt() && hasStoredData(listing, head);
       boolean rejoined = !Collections.disjoint(known().members(), members());
       return remounted || rejoined
           ? Set.of(Evidence.CONTRADICTED_BEFORE, Evidence.DATA_REPLACED)
@@ -207,6 +221,12 @@ public final class CompanionHistory implements HistoryWitness {
         .filter(last -> last.revision() > head.origin().revision() && goesOn(last, now))
         .map(any -> Set.of(Evidence.OWN_DIVERGED_BACKUP))
         .orElse(Set.of());
+  }
+
+  /** Only the data proves that the right disk is back, because clients raise any revision. */
+  private boolean hasStoredData(Listing listing, Entry head) throws E2dException {
+    return compared == OwnMember.Lineage.SAME
+        || probe.compare(listing, head) == OwnMember.Lineage.SAME;
   }
 
   /** A restore begins a new log, and each revision takes an entry of the log. */
@@ -237,7 +257,7 @@ public final class CompanionHistory implements HistoryWitness {
   /** A command reads the file for itself, because it runs on another thread. */
   @Override
   public Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException {
-    return new CompanionHistory(file, member, chunks).findStranger(listing, running);
+    return new CompanionHistory(file, probe).findStranger(listing, running);
   }
 
   private Optional<String> findStranger(Listing listing, Optional<Origin> running)

@@ -98,7 +98,7 @@ public final class HistoryTracker {
   }
 
   /** Reports a listing in which another node's backup may show a rollback. */
-  public void reportListing(Listing listing, EtcdCluster.MemberStatus now) {
+  public void reportListing(Listing listing, EtcdCluster.MemberStatus now) throws E2dException {
     Party cluster = Party.of(now.clusterId(), now.term(), "");
     // Before its first turn, a node does not know which backups are those of its members.
     boolean informed = listing.viewpoint().clusterId() == now.clusterId();

@@ -23,10 +23,10 @@ public interface HistoryWitness {
   /** Saves the decision, and returns the cluster as the owner's record has to name it. */
   Party remember(Listing listing, Party cluster, HistoryRelation decided) throws E2dException;
 
-  /** Whether the listing alone shows that a member has found a rollback. Any thread. */
-  default boolean hasOwnRollback(Listing listing, Party cluster) {
-    return false;
-  }
+  /**
+   * Whether a diverged backup in the listing is that of this cluster after a rollback. Any thread.
+   */
+  boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException;
 
   /** Forgets a rollback that may only be damage in one member. */
   default void forgetRollback() {}

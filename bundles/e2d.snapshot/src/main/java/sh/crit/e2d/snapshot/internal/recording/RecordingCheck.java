@@ -193,6 +193,10 @@ public final class RecordingCheck implements AutoCloseable {
     try (Catalog catalog = questions.open()) {
       Listing listing = catalog.listing();
       history.reportListing(listing, now);
+      if (history.isDiverged() != listing.viewpoint().diverged()) {
+        // This listing still counts the changes of the abandoned history.
+        return;
+      }
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
       if (duty.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
         found(now, due, reach);

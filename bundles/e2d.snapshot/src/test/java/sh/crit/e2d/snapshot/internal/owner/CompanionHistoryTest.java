@@ -148,11 +148,12 @@ class CompanionHistoryTest {
   }
 
   @Test
-  void theRightDiskContinuesTheHistory() throws Exception {
+  void anElectionDoesNotProveThatTheRightDiskIsBack() throws Exception {
     BackupNode node = production.node();
     production.etcd.term = 2;
     production.backup(node, 1);
     production.etcd.term = 4;
-    assertEquals(production.backup(node, 101).id(), newest());
+    production.backup(node, 101);
+    assertEquals(stored, newest());
   }
 }
