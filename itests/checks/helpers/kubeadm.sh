@@ -284,6 +284,10 @@ kubernetesVersion: $(kubeadm version -o short)
 imageRepository: localhost
 etcd: {local: {imageTag: 3.6.0}}
 dns: {imageTag: v1.8.4}
+apiServer:
+  extraArgs:
+    - {name: feature-gates, value: MutatingAdmissionPolicy=true}
+    - {name: runtime-config, value: admissionregistration.k8s.io/v1beta1=true}
 controllerManager:
   extraArgs: [{name: leader-elect, value: "false"}, {name: flex-volume-plugin-dir, value: /var/lib/kubelet/flex}]
 scheduler:
@@ -338,7 +342,7 @@ metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-clas
 provisioner: kubernetes.io/no-provisioner
 volumeBindingMode: WaitForFirstConsumer
 END
-  for i in {0..13}; do
+  for i in {0..20}; do
     # Like a new ext4 of a CSI driver: it belongs to root, until the kubelet applies fsGroup.
     install -d -m 0755 "/var/lib/volumes/$i"
     install -d -m 0700 "/var/lib/volumes/$i/lost+found"
@@ -352,7 +356,9 @@ spec:
   accessModes: [ReadWriteOnce]
   storageClassName: local
   local: {path: /var/lib/volumes/$i}
-  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [node]}]}]}}
+  # The label lost-volume on the node makes a volume unreachable.
+  nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
+    {key: kubernetes.io/hostname, operator: In, values: [node]}, {key: lost-volume, operator: NotIn, values: [local-$i]}]}]}}
 END
   done | kubectl apply -f -
   kubectl label namespace default pod-security.kubernetes.io/enforce=restricted

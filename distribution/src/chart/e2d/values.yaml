@@ -139,6 +139,7 @@ networkPolicy:
 
 podSecurityContext:
   runAsNonRoot: true
+  # On OpenShift, a new release omits these three IDs, unless you change one or set securityContext.runAsUser.
   runAsUser: 7980
   runAsGroup: 7980
   fsGroup: 7980

@@ -28,6 +28,20 @@ resource "aws_s3_bucket_lifecycle_configuration" "this" {
       days_after_initiation = 1
     }
   }
+  # These objects are overwritten every few seconds.
+  dynamic "rule" {
+    for_each = { heartbeats = "standby/heartbeat", recorders = "history/recorder-" }
+    content {
+      id     = rule.key
+      status = "Enabled"
+      filter {
+        prefix = "${var.folder}/etcd.snapshot.${rule.value}"
+      }
+      noncurrent_version_expiration {
+        noncurrent_days = 1
+      }
+    }
+  }
 }
 
 resource "aws_s3_bucket_public_access_block" "this" {
@@ -50,4 +64,12 @@ resource "aws_s3_object" "package" {
     # The former package stays until the group launches instances with the new one.
     create_before_destroy = true
   }
+}
+
+# The provider deletes all versions of an object that it replaces. This one is overwritten, so previous packages stay for a rollback.
+resource "aws_s3_object" "package_history" {
+  bucket      = aws_s3_bucket_versioning.this.bucket
+  key         = "packages/e2d_${local.architecture}.deb"
+  source      = var.package
+  source_hash = local.package_sha256
 }

@@ -31,6 +31,7 @@ resource "aws_launch_template" "node" {
     package_url     = "s3://${aws_s3_object.package.bucket}/${aws_s3_object.package.key}"
     package_sha256  = local.package_sha256
     secret_arn      = data.aws_secretsmanager_secret.authority.arn
+    certificates    = join(" ", [for path in var.client_certificates : filebase64(path)])
     settings        = trimspace(yamlencode(local.settings))
   }))
   iam_instance_profile {
@@ -72,13 +73,17 @@ resource "aws_launch_template" "node" {
 }
 
 resource "aws_autoscaling_group" "this" {
-  name                      = var.name
-  vpc_zone_identifier       = var.subnet_ids
-  target_group_arns         = [aws_lb_target_group.etcd.arn]
-  min_size                  = local.instances
-  desired_capacity          = local.instances
-  max_size                  = local.instances + 1
-  wait_for_capacity_timeout = "20m"
+  name                = var.name
+  vpc_zone_identifier = var.subnet_ids
+  target_group_arns   = [aws_lb_target_group.etcd.arn]
+  # The minimum lets one instance enter Standby without being replaced.
+  min_size         = local.instances - 1
+  desired_capacity = local.instances
+  max_size         = local.instances + 1
+  # The group retries a failed launch. An error would taint the group, and the next apply would replace the whole cluster.
+  ignore_failed_scaling_activities = true
+  wait_for_capacity_timeout        = "30m"
+  min_elb_capacity                 = 3
   # With ELB, the group would terminate spares, and a survivor with the last copy of the data.
   health_check_type = "EC2"
 
@@ -104,6 +109,7 @@ resource "aws_autoscaling_group" "this" {
 
   # One new instance comes first, so a bad package or setting costs no member. The same as an instance_maintenance_policy would also
   # put off the termination of dead instances, for which a recovery waits.
+  # auto_rollback would return to the new launch template, because the provider updates the group before it starts the refresh.
   instance_refresh {
     strategy = "Rolling"
     preferences {
@@ -125,10 +131,12 @@ resource "aws_autoscaling_group" "this" {
 
   # The first node needs all of this, and on "destroy" the last one needs it to store its last writes.
   depends_on = [
+    aws_cloudwatch_event_target.failures,
     aws_iam_role_policy.node,
     aws_lb_listener.etcd,
     aws_s3_bucket_lifecycle_configuration.this,
     aws_s3_bucket_public_access_block.this,
+    aws_vpc_security_group_egress_rule.dns,
     aws_vpc_security_group_egress_rule.https,
     aws_vpc_security_group_egress_rule.path,
     aws_vpc_security_group_ingress_rule.path,

@@ -43,8 +43,10 @@ locals {
   }
   default_settings = { snapshot = { interval = "auto", drillInterval = "24h", s3 = { region = local.region } } }
 
+  alerts = merge({ command = local.alert_command }, try(var.settings.alerts, {}))
+
   # The sections are merged key by key, and the module's own keys win.
-  settings = merge(var.settings, {
+  settings = merge(var.settings, { alerts = local.alerts }, {
     for key, own in local.own_settings :
     key => try(merge(try(local.default_settings[key], {}), try(var.settings[key], {}), own), own)
   })

@@ -125,3 +125,13 @@ resource "aws_vpc_security_group_egress_rule" "https" {
   from_port         = 443
   to_port           = 443
 }
+
+resource "aws_vpc_security_group_egress_rule" "dns" {
+  for_each          = toset(["tcp", "udp"])
+  description       = "the name servers in the DHCP options of the VPC"
+  security_group_id = local.groups.node
+  cidr_ipv4         = "0.0.0.0/0"
+  ip_protocol       = each.key
+  from_port         = 53
+  to_port           = 53
+}

@@ -3,6 +3,11 @@ output "endpoint" {
   value       = "https://${aws_lb.this.dns_name}:2379"
 }
 
+output "alerts_topic_arn" {
+  description = "The SNS topic that gets all alerts. Subscribe to it."
+  value       = local.topic_arn
+}
+
 output "backup_url" {
   description = "The snapshot.file of the nodes."
   value       = local.backup_url

@@ -63,6 +63,11 @@ data "aws_iam_policy_document" "node" {
     actions   = ["autoscaling:CompleteLifecycleAction", "autoscaling:RecordLifecycleActionHeartbeat"]
     resources = [local.group_arn]
   }
+  statement {
+    sid       = "SendAlerts"
+    actions   = ["sns:Publish"]
+    resources = [local.topic_arn]
+  }
 
   # These two hold even if somebody gives the role a broad policy later.
   statement {

@@ -46,8 +46,14 @@ if [ ! -s ca.crt ] || [ ! -s ca.key ]; then
 fi
 install -o e2d -g e2d -m 0600 ca.crt ca.key /etc/e2d/pki/
 
+install -g e2d -m 0640 /dev/null /etc/e2d.yaml
 cat >/etc/e2d.yaml <<'END'
 ${settings}
 END
 env -C / runuser -u e2d -- e2d config validate -c /etc/e2d.yaml
 systemctl enable --now e2d
+
+for certificate in ${certificates}; do
+  base64 --decode <<<"$certificate" >client.crt
+  retry e2d certs remember client.crt || echo 'e2d: no alert will be sent before this client certificate expires' >&2
+done

@@ -79,6 +79,18 @@ variable "client_cidrs" {
   }
 }
 
+variable "client_certificates" {
+  description = "The paths of client certificates whose expiry causes an alert. About ten fit into the user data. A change replaces the instances."
+  type        = list(string)
+  default     = []
+  validation {
+    condition = alltrue([
+      for path in var.client_certificates : try(strcontains(file(path), "BEGIN CERTIFICATE") && !strcontains(file(path), "PRIVATE KEY"), false)
+    ])
+    error_message = "Each client certificate must be an existing PEM file without a private key."
+  }
+}
+
 variable "monitoring_cidrs" {
   description = "The IPv4 networks that read health and metrics at port 7981 of the nodes."
   type        = list(string)

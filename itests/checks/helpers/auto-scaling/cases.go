@@ -13,7 +13,7 @@ var cases = []struct {
 		setup{zones: "abc", hooks: true, large: true}, hookedRefresh(terminateFirst)},
 	{"hooks-launch-first", "The same, but the new instance comes first.",
 		setup{zones: "abc", hooks: true, large: true}, hookedRefresh(launchFirst)},
-	{"user-data", "The user data makes one of the nodes under systemd. It is replaced, and then the group is scaled to zero and back.",
+	{"user-data", "The user data makes one of the nodes under systemd. It sends an alert and is replaced. Then the group is scaled to zero and back.",
 		setup{zones: "abc", hooks: true, userData: true}, lifeOfUserData},
 	{"earlier-terminate-first", "Every 60 s, an instance of 7d19fb9d is replaced by one of this version.",
 		setup{zones: "abc", earlier: true}, pacedRefresh(terminateFirst)},

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +18,7 @@ wait $!`
 // inContainer returns a command that runs as root beside the container's systemd.
 func (m *machine) inContainer(command ...string) *exec.Cmd {
 	return bash(`systemd=$(pgrep -x systemd -P "$(pgrep -x systemd-nspawn -P "$1")")
-		exec nsenter -t "$systemd" -a env -i PATH=/usr/sbin:/usr/bin "${@:2}"`, append([]string{m.pid()}, command...)...)
+		exec nsenter -t "$systemd" -a env -i PATH=/usr/sbin:/usr/bin "${@:2}"`, slices.Concat([]string{m.pid()}, siteEndpoints, command)...)
 }
 
 func (m *machine) expect(wanted string, script string) {
@@ -39,12 +40,16 @@ func lifeOfUserData(t *trial) {
 			made = i
 		}
 	}
-	made.expect("active", "systemctl is-active user-data")
+	made.expect("active", "systemctl start user-data; systemctl is-active user-data") // "start" waits for the running job.
 	made.expect("enabled\nenabled\nactive", "systemctl is-enabled e2d amazon-ssm-agent; systemctl is-active e2d")
 	made.expect("e2d 600", "stat -c '%U %a' /etc/e2d/pki/ca.key")
 	made.expect("1", "pgrep -c -u e2d -x etcd")
 	made.expect("", `grep -rlsF -- "$(sed -n 2p /etc/e2d/pki/ca.key)" /tmp /var/tmp /var/log/user-data.log /run/log`)
-	made.succeed("certs", "issue", "shop", "--dir", "/tmp")
+	made.expect("e2d 640", "stat -c '%G %a' /etc/e2d.yaml")
+	require(strings.Contains(made.succeed("certs", "list"), "shop"), "the node does not know the module's client certificate")
+	made.succeed("test-alert")
+	t.provokeAlert(made)
+	made.succeed("certs", "issue", "billing", "--dir", "/tmp")
 	findings, _ := made.e2d("doctor") // It also judges the disk and the clock of this machine.
 	require(strings.Contains(findings, "waits for e2d at launches and terminations"), "e2d doctor objects to the group")
 	require(strings.Contains(findings, "can be listed, written, read and deleted from"), "e2d doctor objects to the store")
@@ -52,6 +57,7 @@ func lifeOfUserData(t *trial) {
 	// This backup is uploaded in parts.
 	fill(12)
 	made.succeed("snapshot")
+	t.awaitAlert(made)
 	t.refresh([]*instance{made}, launchFirst, 0)
 	t.awaitWhole(patience)
 	t.requireUnharmed()

@@ -94,6 +94,9 @@ func (m *rendering) callsOf(service string, r *http.Request, body []byte) []call
 	if name := form.Get("AutoScalingGroupName"); name != "" && !strings.Contains(c.action, ":Describe") {
 		c.resource = strings.TrimSuffix(m.groupARN, groupName) + name
 	}
+	if service == "sns" {
+		c.resource = form.Get("TopicArn")
+	}
 	return []call{c}
 }
 

@@ -99,7 +99,7 @@ func (p *rolePolicy) review() {
 		{"s3:PutObject", bucket + "/other/etcd.snapshot"}, {"s3:GetObject", "arn:aws:s3:::other/etcd.snapshot"},
 		{"secretsmanager:GetSecretValue", "arn:aws:secretsmanager:" + region + ":123456789012:secret:other-abcdef"},
 		{"autoscaling:CompleteLifecycleAction", module.groupARN + "-other"}, {"autoscaling:UpdateAutoScalingGroup", module.groupARN},
-		{"ec2:CreateLaunchTemplateVersion", "*"}, {"iam:PutRolePolicy", "*"},
+		{"ec2:CreateLaunchTemplateVersion", "*"}, {"iam:PutRolePolicy", "*"}, {"sns:Publish", "arn:aws:sns:" + region + ":123456789012:other"},
 	} {
 		require(!allows(p.statements, c), "a node may call %s on %s", c.action, c.resource)
 	}

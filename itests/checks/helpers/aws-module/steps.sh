@@ -2,7 +2,8 @@
 # The steps of itests/checks/aws-module. They run in its namespaces and in its directory.
 
 module=$top/distribution/src/terraform/aws
-page=$top/docs/start/aws.md
+# prepare_account links e2d to the sources.
+page=e2d/docs/start/aws.md
 
 explain() { [ ! -s "${work:-}/tofu.log" ] || tail -n 40 "$work/tofu.log"; }
 
@@ -21,7 +22,7 @@ start_moto() {
   mount --bind hosts /etc/hosts
   jq -n '[["amd64", "x86_64", "1"], ["arm64", "arm64", "2"]] | map({ami_id: "ami-\(.[2])", name: "debian-13-\(.[0])-20260101-1",
     architecture: .[1], owner_id: "136693071363", public: true, root_device_type: "ebs", root_device_name: "/dev/xvda"})' >images.json
-  MOTO_AMIS_PATH=images.json moto_server -H 127.0.0.1 -p 5000 >moto.log 2>&1 &
+  MOTO_AMIS_PATH=images.json moto/bin/python "$helpers/aws-module/serve-moto.py" >moto.log 2>&1 &
   await 'moto listens' bash -c ': </dev/tcp/127.0.0.1/5000'
 }
 
@@ -50,14 +51,14 @@ subnet() { # VPC, zone, network
   aws ec2 create-subnet --vpc-id "$1" --availability-zone "$AWS_REGION$2" --cidr-block "$3" --query Subnet.SubnetId --output text
 }
 
-prepare_account() {
+prepare_account() { # directory of the sources
   say 'the account, and the authority'
   vpc=$(aws ec2 create-vpc --cidr-block 10.0.0.0/16 --query Vpc.VpcId --output text)
   a=$(subnet "$vpc" a 10.0.11.0/24) b=$(subnet "$vpc" b 10.0.12.0/24) c=$(subnet "$vpc" c 10.0.13.0/24)
   prepare_agent
+  ln -s "$1" e2d
   printed sh 1 | bash -eo pipefail >/dev/null || fail 'the first commands of the manual'
   package=$(echo e2d_*.deb)
-  ln -s "$top" e2d
   printed hcl 1 | sed "s/vpc-…/$vpc/; s/subnet-a…/$a/; s/subnet-b…/$b/; s/subnet-c…/$c/; s,e2d/distribution/target/.*deb,$package,
     s/eu-central-1/$AWS_REGION/" >main.tf
   bucket=$(sed -n 's/^ *bucket *= "\(.*\)"/\1/p' main.tf)
@@ -95,6 +96,7 @@ refuses() { # arguments of the module, messages
 
 check_bad_input() {
   say 'bad input'
+  cat shop.crt shop.key >with-key.pem
   refuses "name = \"internal-etcd\"
     subnet_ids = [\"$a\", \"$b\"]
     package = \"missing_amd64.deb\"
@@ -104,12 +106,13 @@ check_bad_input() {
     keep_versions_days = 0
     client_cidrs = [\"10.0.0.1\"]
     monitoring_cidrs = [\"everybody\"]
+    client_certificates = [\"with-key.pem\"]
     spares = -1
     volume_gib = 8
     settings = \"zone: a\"" \
     'The name must have' 'at least three zones' 'must be an existing file' 'the name of the secret' 'The name of the bucket' \
     'The folder must' 'Old versions must' 'networks of the clients' 'networks of the monitoring' 'number of spares' 'The volume must' \
-    'The settings must'
+    'The settings must' 'without a private key'
   refuses "vpc_id = \"vpc-1\"
     subnet_ids = [\"$a\", \"$b\", \"$(subnet "$vpc" a 10.0.14.0/24)\"]" \
     "they are in ${AWS_REGION}a, ${AWS_REGION}b, ${AWS_REGION}a" 'All subnets must belong to vpc-1'
@@ -127,7 +130,6 @@ apply() {
   logged bash -e commands || fail 'the commands of the manual that apply the module'
   grep '^Apply complete' tofu.log
   tofu output -json all | jq 'map_values({value: .})' >outputs.json
-  printed sh 3 | bash -e || fail "the manual's command for a client's certificate"
 }
 
 holds() { # what, condition for jq, arguments of aws
@@ -142,13 +144,85 @@ check_resources() {
     .DesiredCapacity == 3 and (.AvailabilityZones | length) == 3 and .HealthCheckType == "EC2" and (.TargetGroupARNs | length) == 1' \
     autoscaling describe-auto-scaling-groups
   holds 'the load balancer is internal' '.LoadBalancers | map(.Scheme) == ["internal"]' elbv2 describe-load-balancers
-  holds 'only the clients get in from outside, and only port 443 leads out' '[.SecurityGroups[] |
+  holds 'only the clients get in from outside, and only HTTPS and DNS lead out' '[.SecurityGroups[] |
     (.IpPermissions[] | "in \(.FromPort) \(.IpRanges[].CidrIp)"), (.IpPermissionsEgress[] | "out \(.FromPort) \(.IpRanges[].CidrIp)")] |
-    unique == ["in 2379 10.0.0.0/16", "out 443 0.0.0.0/0"]' ec2 describe-security-groups --filters 'Name=group-name,Values=etcd-*'
+    unique == ["in 2379 10.0.0.0/16", "out 443 0.0.0.0/0", "out 53 0.0.0.0/0"]' \
+    ec2 describe-security-groups --filters 'Name=group-name,Values=etcd-*'
   holds 'the bucket has versions' '.Status == "Enabled"' s3api get-bucket-versioning --bucket "$bucket"
-  holds 'only old versions, expired delete markers and incomplete uploads are removed' '.Rules | length == 1 and (.[0] |
+  holds 'only old versions, expired delete markers and incomplete uploads are removed' '.Rules |
+    (.[1:] | map([.Filter.Prefix, .NoncurrentVersionExpiration.NoncurrentDays, .Expiration.Days])) ==
+    [["backups/etcd.snapshot.standby/heartbeat", 1, null], ["backups/etcd.snapshot.history/recorder-", 1, null]] and (.[0] |
     .NoncurrentVersionExpiration == {NoncurrentDays: 30} and .Expiration == {ExpiredObjectDeleteMarker: true} and
     .AbortIncompleteMultipartUpload.DaysAfterInitiation == 1)' s3api get-bucket-lifecycle-configuration --bucket "$bucket"
+}
+
+queue() { aws sqs create-queue --queue-name "$1" >/dev/null && echo "arn:aws:sqs:$AWS_REGION:123456789012:$1"; } # name
+
+check_alerts() {
+  say 'alerts'
+  local rule
+  local -x topic
+  topic=$(jq -r .alerts_topic_arn.value outputs.json)
+  # The player reads this queue.
+  aws sns subscribe --topic-arn "$topic" --protocol sqs --notification-endpoint "$(queue alerts)" --attributes RawMessageDelivery=true >/dev/null
+  holds 'EventBridge and CloudWatch may publish' '.Attributes.Policy | fromjson | [.Statement[] | select(.Resource == env.topic) |
+    .Principal.Service] | sort == ["cloudwatch.amazonaws.com", "events.amazonaws.com"]' sns get-topic-attributes --topic-arn "$topic"
+  holds 'an alarm reports fewer than three healthy members' '.MetricAlarms[0] | .AlarmActions == [env.topic] and .Threshold == 3 and
+    .TreatMissingData == "breaching" and ([.Dimensions[].Value | split("/")[1]] == ["etcd", "etcd"])' cloudwatch describe-alarms
+  rule=$(aws events list-rules --query 'Rules[0].Name' --output text)
+  holds 'events go to the topic' '[.Targets[].Arn] == [env.topic]' events list-targets-by-rule --rule "$rule"
+
+  # moto delivers no events to a topic, so a queue takes its place for a moment.
+  jq .Targets answer.json >targets.json
+  aws events put-targets --rule "$rule" --targets "Id=$(jq -r '.[0].Id' targets.json),Arn=$(queue events)" >/dev/null
+  aws events put-events --entries "$(jq -n '[{Source: "aws.autoscaling", Detail: ({AutoScalingGroupName: ("etcd", "other")} | tojson),
+    DetailType: ("EC2 Instance Launch " + ("Successful", "Unsuccessful"), "EC2 Auto Scaling Instance Refresh Failed")}]')" >/dev/null
+  aws events put-targets --rule "$rule" --targets file://targets.json >/dev/null
+  holds 'only the failed launches and refreshes of this group are reported' '[.Messages[].Body | fromjson |
+    "\(.detail.AutoScalingGroupName) \(."detail-type" | split(" ")[-1])"] | sort == ["etcd Failed", "etcd Unsuccessful"]' \
+    sqs receive-message --queue-url "$AWS_ENDPOINT_URL/123456789012/events" --max-number-of-messages 10
+}
+
+# Applies the plan for other arguments, and lists what it does in the file "changes".
+apply_with() { # arguments of the module
+  plan_with "$1" || fail 'tofu plan'
+  list_changes
+  logged tofu apply plan || fail 'tofu apply'
+  grep '^Apply complete' tofu.log
+}
+
+list_changes() {
+  tofu show -json plan >plan.json
+  jq -r '.resource_changes[] | select(.change.actions != ["no-op"]) | "\(.type) \(.change.actions | join(","))"' plan.json >changes
+}
+
+check_earlier_module() {
+  prepare_account earlier
+  apply
+  say "this module over the last release's state, with the same inputs"
+  ln -sfn "$top" e2d
+  logged tofu init || fail 'tofu init'
+  apply_with ''
+  ! grep delete changes || fail 'these resources are replaced or deleted'
+  check_resources
+}
+
+check_rollback() {
+  say 'another package, and what a rollback needs'
+  local key=packages/e2d_${package##*_} version
+  echo later >"later_${package##*_}"
+  apply_with "package = \"later_${package##*_}\""
+  version=$(aws s3api list-object-versions --bucket "$bucket" --prefix "$key" --query 'Versions[1].VersionId' --output text)
+  aws s3api get-object --bucket "$bucket" --key "$key" --version-id "$version" previous.deb >/dev/null
+  cmp previous.deb "$package" || fail 'the bucket has not kept the previous package'
+  # Debian 12's aws is older than MaxHealthyPercentage, so it gets the API's description from moto's botocore.
+  mkdir models
+  cp -R "$(moto/bin/python -c 'import botocore; print(botocore.BOTOCORE_ROOT)')/data/autoscaling" models/
+  find models -type f ! -name service-2.json -delete
+  printed sh 3 | AWS_DATA_PATH=$PWD/models bash -e >/dev/null || fail "the manual's command for an instance refresh"
+  jq -se 'length == 3 and all(.Preferences | .MinHealthyPercentage == 100 and .MaxHealthyPercentage == 100 and .InstanceWarmup == 300 and
+    (.SkipMatching | not))' refreshes >/dev/null || fail "these are not three refreshes that launch first: $(cat refreshes)"
+  echo "The bucket has the previous package, and the manual's refresh has the preferences of the module."
 }
 
 check_upgrade() {
@@ -158,9 +232,9 @@ check_upgrade() {
   plan_with "package = \"later_${package##*_}\"
     authority_secret = \"with-own-key\"
     session_manager = false
-    settings = { etcd = { flags = { auto-compaction-retention = \"2h\" } }, snapshot = { drillInterval = \"12h\" } }" || fail 'tofu plan'
-  tofu show -json plan >plan.json
-  jq -r '.resource_changes[] | select(.change.actions != ["no-op"]) | "\(.type) \(.change.actions | join(","))"' plan.json >changes
+    settings = { etcd = { flags = { auto-compaction-retention = \"2h\" } }, snapshot = { drillInterval = \"12h\" },
+      alerts = { command = \"own\" } }" || fail 'tofu plan'
+  list_changes
   [ "$(grep delete changes)" = 'aws_s3_object create,delete' ] || fail "more than the package is replaced: $(cat changes)"
   jq -e '.resource_changes[] | select(.type == "aws_iam_role_policy") | .change.after.policy | test("kms:Decrypt") and (test("ssm") | not)' \
     plan.json >/dev/null || fail 'the rights do not follow the inputs'
@@ -170,6 +244,7 @@ check_upgrade() {
   jq -r '.resource_changes[] | select(.type == "aws_launch_template") | .change.after.user_data | @base64d' plan.json >later-user-data
   [ "$(grep -cE '"drillInterval": "12h"|"interval": "auto"|"encryption": true|"auto-compaction-retention": "2h"' later-user-data)" = 4 ] ||
     fail "the settings are not merged: $(cat later-user-data)"
+  grep -qF '"command": "own"' later-user-data || fail "the module overrides the user's alerts.command"
   echo 'It replaces only the package, and gives the group a new version of the launch template.'
 }
 

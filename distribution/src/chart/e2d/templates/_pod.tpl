@@ -1,8 +1,10 @@
 {{/* What the pods of the members and the pod of the test have in common. */}}
 {{- define "e2d.pod" -}}
+{{- $security := .Values.podSecurityContext -}}
+{{- if include "e2d.openShiftAssignsIds" . }}{{ $security = omit $security "runAsUser" "runAsGroup" "fsGroup" }}{{ end -}}
 # Their variables could look like settings of e2d or etcd.
 enableServiceLinks: false
-securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+securityContext: {{- toYaml $security | nindent 2 }}
 {{- with concat (.Values.image.pullSecrets | default list) ((.Values.global).imagePullSecrets | default list) }}
 imagePullSecrets:
   {{- range . }}

@@ -135,6 +135,7 @@ spec:
         {{- if .Values.tls.enabled }}
         {{- include "e2d.authorityVolume" . | nindent 8 }}
         {{- end }}
+        {{- /* A drain needs --delete-emptydir-data for this. On the data volume, temporary files could fill etcd's disk. */}}
         - name: tmp
           emptyDir: {}
         {{- if $root }}

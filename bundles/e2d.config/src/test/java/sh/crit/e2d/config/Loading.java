@@ -69,6 +69,11 @@ public final class Loading {
     }
 
     @Override
+    public Optional<AdvertisedAddress> discovered(String recorded) {
+      return Optional.of(new AdvertisedAddress(recorded, "from discovery"));
+    }
+
+    @Override
     public Map<String, InetAddress> resolveSoon(List<String> names) {
       return names.stream()
           .filter(name -> resolve(name).isPresent())

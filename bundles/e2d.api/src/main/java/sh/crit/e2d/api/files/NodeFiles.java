@@ -118,6 +118,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("address");
   }
 
+  /** The address that discovery has selected on a machine with several addresses. */
+  public Path discoveredAddress() {
+    return home().resolve("address.discovered");
+  }
+
   /** Where earlier versions stored etcd's version; {@link #etcdLaunch} has it now. */
   public Path etcdVersion() {
     return home().resolve("etcd.version");

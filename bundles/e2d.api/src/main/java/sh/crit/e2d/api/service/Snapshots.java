@@ -149,7 +149,8 @@ public interface Snapshots {
 
   /**
    * Copies the store as it was at a time into an empty one, and verifies the copy. The store has to
-   * keep old versions, and is only read.
+   * keep old versions, and is only read. Objects that cannot be read are reported as problems. The
+   * same call resumes an incomplete copy.
    *
    * @param at a time, or an age like {@code 10m}, as typed
    * @param to a URL like {@code snapshot.file}

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -255,6 +256,22 @@ public abstract class StoreContract {
     assertEquals(List.of("h/a", "h/b/10", "h/b/2"), names("h/"));
     assertEquals(List.of("h/b/10", "h/b/2"), names("h/b"));
     assertEquals(List.of(), names("nothing"));
+  }
+
+  /** The size of the long listing. Override it with more than the server returns in one page. */
+  protected int manyObjects() {
+    return 12;
+  }
+
+  /** The newest backups have the last names, so a truncated listing would restore old data. */
+  @Test
+  void aLongListingIsComplete() throws Exception {
+    List<String> all = IntStream.range(0, manyObjects()).mapToObj(i -> "h/" + i).sorted().toList();
+    for (String name : all) {
+      put(name, "x", Condition.NONE);
+    }
+
+    assertEquals(all, names("h/"));
   }
 
   /** A missing object is no failure, also when it is deleted. */

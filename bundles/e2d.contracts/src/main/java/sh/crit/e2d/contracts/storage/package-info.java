@@ -1,6 +1,6 @@
 /** The contract that all storage providers are tested against. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package sh.crit.e2d.contracts.storage;
 
 import org.osgi.annotation.bundle.Export;

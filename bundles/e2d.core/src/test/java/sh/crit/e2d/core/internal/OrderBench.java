@@ -32,6 +32,8 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.core.internal.engine.DecisionMaker;
+import sh.crit.e2d.core.internal.engine.Discovery;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
@@ -104,6 +106,10 @@ public final class OrderBench {
 
   /** The node in its current state. */
   public EngineParts parts() {
+    return parts(new BenchDiscovery(notice));
+  }
+
+  private EngineParts parts(Discovery discovery) {
     return new EngineParts(
         scheduler,
         process,
@@ -111,7 +117,7 @@ public final class OrderBench {
         etcds,
         lock,
         new Heard(),
-        new BenchDiscovery(notice),
+        discovery,
         new Memory(),
         backups,
         preChangeBackup,
@@ -283,6 +289,11 @@ public final class OrderBench {
         backupUrl,
         minute,
         defragmenting);
+  }
+
+  /** An engine with this discovery and these decisions, which has not been started. */
+  public Engine engine(Discovery discovery, DecisionMaker decisions) {
+    return new Engine(config(), parts(discovery), decisions);
   }
 
   private Engine engine() {

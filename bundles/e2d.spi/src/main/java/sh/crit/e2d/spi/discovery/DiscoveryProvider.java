@@ -48,6 +48,17 @@ public interface DiscoveryProvider {
   Answer discover(Query query) throws E2dException;
 
   /**
+   * How often a waiting node calls {@link #discover} once nothing has changed for a minute: from 5
+   * to 25 seconds. Optional, for a platform with a low rate limit. With more than five seconds,
+   * {@link #state} is called less often in proportion, and {@link #machines} follows each call of
+   * {@link #discover}, so that it can reuse the list. A node without a quorum asks again before it
+   * acts. Ignored unless {@link #machines} is supported.
+   */
+  default Duration waitingInterval() {
+    return Duration.ofSeconds(5);
+  }
+
+  /**
    * Watches for changes of the answer while the query is the configured one. Optional: without it
    * the provider is only called at intervals.
    *
@@ -64,15 +75,15 @@ public interface DiscoveryProvider {
    * Describes the machines that match the query, in whatever state, and those with the given IDs
    * that are proven to be gone. Optional: without it, nodes learn no zones from this provider, and
    * wait for an operator when a majority of the machines never returns. A node that waits calls it
-   * every five seconds.
+   * every five seconds, or after each {@link #waitingInterval}.
    *
    * <p>A cluster is recovered without the machines that are called gone, so only a proof counts. A
    * machine that is merely missing from a list is not gone. Never return a part of the matching
    * machines, but leave out those in a warm pool.
    *
-   * @param ids of machines whose nodes are silent, from earlier answers, also on other nodes. One
-   *     that does not match the query and is not proven to be gone is left out of the answer, and
-   *     so is one of another provider, account or region
+   * @param ids of machines whose nodes are silent or that the backup store names, from earlier
+   *     answers, also on other nodes. One that does not match the query and is not proven to be
+   *     gone is left out of the answer, and so is one of another provider, account or region
    * @return empty if this provider never tells; then {@link #notice} and {@link #lifecycle} are not
    *     called either
    */
@@ -114,6 +125,12 @@ public interface DiscoveryProvider {
   default boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
     return false;
   }
+
+  /**
+   * Precedes each call of {@link #lifecycle} while this node copies or restores data. It must not
+   * block.
+   */
+  default void noteProgress() {}
 
   /**
    * Checks for {@code e2d doctor} whether the platform is set up well for a cluster. Changes

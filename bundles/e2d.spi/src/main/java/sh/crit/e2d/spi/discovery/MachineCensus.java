@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class MachineCensus {
   private static final Duration RECHECK = Duration.ofMinutes(1);
 
   private final Duration listLife;
+  private final Duration lookupInterval;
   private final LongSupplier nanos;
   private final Lister lister;
   private final Lookup lookup;
@@ -61,7 +63,8 @@ public final class MachineCensus {
 
   private record Listed(Map<String, String> matches, List<CloudMachine> machines, long endNanos) {}
 
-  private record Denials(int inRow, long nextNanos) {
+  /** The pause is the one that follows the next lookup that finds the machine. */
+  private record Denials(int inRow, long nextNanos, Duration pause) {
     boolean prove() {
       return inRow >= 2;
     }
@@ -73,7 +76,23 @@ public final class MachineCensus {
    * @param listLife for how long a list is used again, to stay within the platform's rate limit
    */
   public MachineCensus(Duration listLife, LongSupplier nanos, Lister lister, Lookup lookup) {
+    this(listLife, Duration.ZERO, nanos, lister, lookup);
+  }
+
+  /**
+   * Creates one for a platform with a low rate limit.
+   *
+   * @param lookupInterval unlisted machines that still exist are looked up less and less often,
+   *     until all of them together take one request in this time
+   */
+  public MachineCensus(
+      Duration listLife,
+      Duration lookupInterval,
+      LongSupplier nanos,
+      Lister lister,
+      Lookup lookup) {
     this.listLife = listLife;
+    this.lookupInterval = lookupInterval;
     this.nanos = nanos;
     this.lister = lister;
     this.lookup = lookup;
@@ -90,31 +109,49 @@ public final class MachineCensus {
     return scope.isEmpty() ? key : key + "@" + scope;
   }
 
+  /**
+   * Answers {@link DiscoveryProvider#discover} from a new list, which {@link #machines} reuses if
+   * it is complete.
+   */
+  public DiscoveryProvider.Answer discover(PeerSearch search) throws E2dException {
+    long endNanos = after(listLife);
+    lister.list(search);
+    if (search.hasAllMachines()) {
+      last = new Listed(search.matches(), search.machines(), endNanos);
+    }
+    return search.complete();
+  }
+
   /** The machines that match, and those of the IDs that are gone. */
   public List<CloudMachine> machines(PeerSearch search, Set<String> ids) throws E2dException {
     List<CloudMachine> all = new ArrayList<>(listed(search));
+    gone(search, all, ids).forEach(id -> all.add(CloudMachine.gone(id)));
+    return all;
+  }
+
+  /** Those of the IDs that are gone, given the result of {@link #listed}. */
+  public Set<String> gone(PeerSearch search, List<CloudMachine> listed, Set<String> ids)
+      throws E2dException {
     Set<String> missing = new HashSet<>(ids);
     Set<String> scopes = new HashSet<>();
-    for (CloudMachine machine : all) {
+    for (CloudMachine machine : listed) {
       missing.remove(machine.id());
       scopes.add(scope(machine.id()));
     }
     missing.removeIf(id -> scope(id).isEmpty() || !scopes.contains(scope(id)));
     denials.keySet().retainAll(missing);
     for (String id : missing) {
-      Denials known = denials.getOrDefault(id, new Denials(0, nanos.getAsLong()));
+      Denials known = denials.getOrDefault(id, new Denials(0, nanos.getAsLong(), RECHECK));
       if (!known.prove() && hasCome(known.nextNanos())) {
-        known = ask(search, id, known);
-        denials.put(id, known);
-      }
-      if (known.prove()) {
-        all.add(CloudMachine.gone(id));
+        denials.put(id, ask(search, id, known, missing.size()));
       }
     }
-    return all;
+    missing.removeIf(id -> !denials.get(id).prove());
+    return missing;
   }
 
-  private List<CloudMachine> listed(PeerSearch search) throws E2dException {
+  /** The machines that match, from the last list if that is recent enough. */
+  public List<CloudMachine> listed(PeerSearch search) throws E2dException {
     if (last == null || hasCome(last.endNanos()) || !last.matches().equals(search.matches())) {
       long endNanos = after(listLife);
       lister.list(search);
@@ -124,17 +161,21 @@ public final class MachineCensus {
   }
 
   /** A failure proves nothing, and does not spoil the list. */
-  private Denials ask(PeerSearch search, String id, Denials before) throws E2dException {
+  private Denials ask(PeerSearch search, String id, Denials before, int missing)
+      throws E2dException {
+    Duration limit = Collections.max(List.of(RECHECK, lookupInterval.multipliedBy(missing)));
+    Duration longer = Collections.min(List.of(before.pause().multipliedBy(2), limit));
     try {
       return lookup.denies(search, scope(id), id.substring(0, id.indexOf('@')))
-          ? new Denials(before.inRow() + 1, after(CONFIRMATION))
-          : new Denials(0, after(RECHECK));
+          ? new Denials(before.inRow() + 1, after(CONFIRMATION), RECHECK)
+          : new Denials(0, after(before.pause()), longer);
     } catch (E2dException e) {
       if (e.code() == ErrorCode.CANCELLED) {
         throw e;
       }
       LOG.log(Level.DEBUG, "cannot tell whether {0} is gone: {1}", id, e.getMessage());
-      return new Denials(0, after(e.code() == ErrorCode.UNREACHABLE ? CONFIRMATION : RECHECK));
+      return new Denials(
+          0, after(e.code() == ErrorCode.UNREACHABLE ? CONFIRMATION : RECHECK), before.pause());
     }
   }
 

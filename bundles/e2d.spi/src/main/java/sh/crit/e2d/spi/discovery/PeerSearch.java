@@ -139,6 +139,10 @@ public final class PeerSearch {
     return List.copyOf(machines.values());
   }
 
+  boolean hasAllMachines() {
+    return gaps.isEmpty() && !lacksId;
+  }
+
   /** Records what matches but is no peer. */
   public void leaveOut(String what, String why) {
     leftOut.add(what + ": " + why);

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -167,15 +169,20 @@ public abstract class HttpStore implements Store {
   /** Reads all pages of a list, for {@link #search}. */
   protected final List<StoredObject> pages(
       String prefix, Paging paging, Function<String, Page> reader) throws E2dException {
-    List<StoredObject> all = new ArrayList<>();
+    Map<String, StoredObject> all = new LinkedHashMap<>();
     Set<String> seen = new HashSet<>();
     String next = "";
     while (seen.add(next)) {
       Page page = call(prefix, paging.request(next), reader);
-      all.addAll(page.objects());
+      int before = all.size();
+      page.objects().forEach(object -> all.put(object.name(), object));
+      // A server that ignores the token may still issue a new one each time.
+      if (!page.objects().isEmpty() && all.size() == before) {
+        break;
+      }
       next = page.next();
       if (next == null || next.isEmpty()) {
-        return all;
+        return new ArrayList<>(all.values());
       }
     }
     throw failure(ErrorCode.UNREACHABLE, prefix, "the pages of the list repeat themselves");

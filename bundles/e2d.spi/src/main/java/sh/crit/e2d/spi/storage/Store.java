@@ -32,7 +32,8 @@ public interface Store extends AutoCloseable {
   Optional<StoredObject> find(String name) throws E2dException;
 
   /**
-   * All complete objects with a prefix, in the order of their names.
+   * All complete objects with a prefix, in the order of their names. A listing is complete or
+   * fails.
    *
    * @param prefix {@code ""} for all
    */
@@ -87,6 +88,14 @@ public interface Store extends AutoCloseable {
    * has none.
    */
   default Optional<OldVersions> oldVersions() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns further tests for {@code e2d snapshot check}, without a request; empty if there are
+   * none.
+   */
+  default Optional<StoreDiagnostics> diagnostics() {
     return Optional.empty();
   }
 

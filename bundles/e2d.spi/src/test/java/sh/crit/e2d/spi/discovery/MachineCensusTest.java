@@ -121,4 +121,17 @@ class MachineCensusTest {
     goneAt(0, "1@own");
     assertEquals(2, lists);
   }
+
+  @Test
+  void discoveryAlwaysListsAndSharesOnlyACompleteList() throws Exception {
+    DiscoveryProvider.Query query = new DiscoveryProvider.Query(matches, 1, Duration.ofMinutes(1));
+    partial = true;
+    assertThrows(E2dException.class, () -> census.discover(new PeerSearch(query, "test", "Cloud")));
+    assertThrows(E2dException.class, () -> goneAt(0, "1@own"));
+    partial = false;
+    census.discover(new PeerSearch(query, "test", "Cloud"));
+    census.discover(new PeerSearch(query, "test", "Cloud"));
+    assertFalse(goneAt(0, "1@own"));
+    assertEquals(4, lists);
+  }
 }

@@ -257,7 +257,7 @@ final class Machine {
         client,
         new SimLock(sim.locks(), client, sim.world()),
         life.gossip,
-        new SimDiscovery(sim, node()),
+        sim.discovery(node()),
         disk,
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
         new SimPreChangeBackup(sim, host, client, scheduler),

@@ -1,5 +1,6 @@
 package sh.crit.e2d.testkit.sim;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,5 +34,11 @@ record SimPlatform(MachineGroup group, GroupMachine own, Variant variant) implem
       own.kill();
     }
     return own.report(readiness);
+  }
+
+  /** Some platforms have a low rate limit. */
+  @Override
+  public Duration waitingInterval() {
+    return Duration.ofSeconds(group.plan().seed() % 7 == 2 ? 24 : 5);
   }
 }

@@ -6,10 +6,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
+import sh.crit.e2d.core.internal.engine.Discovery;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdNet;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
@@ -38,6 +40,7 @@ public final class Simulation {
   private long writes;
   private int wantedSize;
   private boolean discoveryFails;
+  private IntFunction<Discovery> discoveries = node -> new SimDiscovery(this, node);
 
   /** Creates a simulation with the real decision logic. */
   public Simulation(Plan plan) {
@@ -306,6 +309,15 @@ public final class Simulation {
   /** Returns the current machines. */
   List<Machine> machines() {
     return Collections.unmodifiableList(current);
+  }
+
+  /** Creates the discovery of a node that starts. */
+  Discovery discovery(int node) {
+    return discoveries.apply(node);
+  }
+
+  void discoverBy(IntFunction<Discovery> other) {
+    discoveries = other;
   }
 
   boolean discoveryFails() {

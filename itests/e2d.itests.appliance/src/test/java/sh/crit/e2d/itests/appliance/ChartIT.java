@@ -51,6 +51,9 @@ import sh.crit.e2d.testkit.room.Seats;
 @Tag("long")
 @Seats(Seats.PROCESSOR)
 class ChartIT {
+  private static final String DEFINITIONS =
+      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+
   @TempDir static Path dir;
   private static RealApiServer server;
   private static Helm helm3;
@@ -188,6 +191,50 @@ class ChartIT {
     assertRefused(
         helm.onChart("upgrade" + release, "--set", "size=5,config.cluster.token=a"),
         "size=3 first");
+  }
+
+  @Test
+  void openShiftAssignsTheIdsUnlessVolumesOrValuesHaveOthers() throws Exception {
+    String fixed = "[7980, 7980, 7980]";
+    for (String name : List.of("refused", "running", "stopped")) {
+      assertEquals(fixed, idsAfter(helm3, "install --create-namespace", name));
+    }
+    server.must("PATCH", statefulSet("running") + "/status", "{\"status\": {\"replicas\": 3}}");
+    server.must("PATCH", statefulSet("stopped"), "{\"spec\": {\"replicas\": 0}}");
+    define("security.openshift.io", "SecurityContextConstraint");
+    try {
+      assertEquals(fixed, idsAfter(helm3, "upgrade --reuse-values", "running"));
+      assertEquals(fixed, idsAfter(helm4, "upgrade --reset-values", "running"));
+      assertEquals(fixed, idsAfter(helm3, "upgrade", "stopped"));
+      assertEquals("[]", idsAfter(helm3, "upgrade --reuse-values", "refused"));
+      assertEquals("[]", idsAfter(helm4, "install --create-namespace", "new"));
+      server.must("PATCH", statefulSet("new") + "/status", "{\"status\": {\"replicas\": 3}}");
+      assertEquals("[]", idsAfter(helm4, "upgrade", "new"));
+      assertEquals(
+          "[7980, 7980, 5]", idsAfter(helm4, "upgrade --set podSecurityContext.fsGroup=5", "new"));
+      assertEquals(
+          fixed, idsAfter(helm3, "upgrade --set securityContext.runAsUser=7980", "refused"));
+      String offline = helm4.onChart("template etcd -a security.openshift.io/v1").orFail();
+      assertTrue(offline.contains("runAsUser: 7980"));
+    } finally {
+      server.must("DELETE", DEFINITIONS + "/securitycontextconstraints.security.openshift.io", "");
+    }
+  }
+
+  /** The user and groups of the members' pods after a command of Helm. */
+  private static String idsAfter(Helm helm, String command, String namespace) throws E2dException {
+    helm.onChart(command + " etcd -n " + namespace).orFail();
+    JsonObject set = server.must("GET", statefulSet(namespace), "");
+    JsonObject context = at(set, "spec/template/spec/securityContext").getAsJsonObject();
+    return Stream.of("runAsUser", "runAsGroup", "fsGroup")
+        .filter(context::has)
+        .map(context::get)
+        .toList()
+        .toString();
+  }
+
+  private static String statefulSet(String namespace) {
+    return "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/etcd";
   }
 
   private static void assertNamesOnlyNobody(JsonElement secret) throws CertificateException {
@@ -495,7 +542,7 @@ class ChartIT {
   private static void define(String group, String kind) throws E2dException {
     server.must(
         "POST",
-        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+        DEFINITIONS,
         """
         metadata: {name: %3$s.%1$s}
         spec:

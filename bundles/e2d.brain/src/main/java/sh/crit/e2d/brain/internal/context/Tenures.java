@@ -2,6 +2,8 @@ package sh.crit.e2d.brain.internal.context;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.MachineInfo.Tenure;
@@ -98,8 +100,20 @@ public final class Tenures {
           Optional.of(
               builder.wait(
                   "discovery does not name this machine, so it takes no seat",
-                  WaitingState.UNLISTED.of(context.self().gossip().host())));
+                  WaitingState.UNLISTED.of(context.self().gossip().host()).or(unclaimed(context))));
       default -> Optional.empty();
     };
+  }
+
+  /** A listed machine without a node may be this one, under another of its addresses. */
+  private static String unclaimed(RuleContext context) {
+    String hosts =
+        context.platform().existing().stream()
+            .filter(m -> m.state() == CloudMachine.State.RUNNING && !m.host().isEmpty())
+            .map(CloudMachine::host)
+            .filter(
+                host -> context.present().stream().noneMatch(p -> p.gossip().host().equals(host)))
+            .collect(Collectors.joining(" or "));
+    return hosts.isEmpty() ? "" : "; if this machine is " + hosts + ", set host to that address";
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.CloudMachine;
@@ -254,7 +255,7 @@ public final class NoClusterRules {
     for (HostPort address : context.seen().peers().discovered().value().orElse(List.of())) {
       if (!address.equals(context.self().gossip())
           && context.present().stream().noneMatch(p -> p.gossip().equals(address))) {
-        found.add(WaitingState.UNHEARD_NODE.of(address, underNames(context)));
+        found.add(WaitingState.UNHEARD_NODE.of(address, underNames(context)).or(unnamed(context)));
       }
     }
     return found;
@@ -274,6 +275,21 @@ public final class NoClusterRules {
                         + " by DNS or /etc/hosts")
                     .formatted(p.name(), p.gossip(), p.gossip().host()))
         .collect(Collectors.joining());
+  }
+
+  /** The awaited node may be running already, with another address of its machine. */
+  private static String unnamed(RuleContext context) {
+    List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
+    Stream<String> own =
+        Stream.of(context.self().gossip())
+            .filter(gossip -> !named.contains(gossip))
+            .map(gossip -> "this node, which advertises " + gossip);
+    Stream<String> others =
+        context.present().stream()
+            .filter(p -> !isName(p.gossip().host()) && !named.contains(p.gossip()))
+            .map(p -> p.name() + ", which advertises " + p.gossip());
+    String nodes = Stream.concat(own, others).collect(Collectors.joining(", or "));
+    return nodes.isEmpty() ? "" : "; if it is " + nodes + ", correct its host";
   }
 
   private static boolean isName(String host) {

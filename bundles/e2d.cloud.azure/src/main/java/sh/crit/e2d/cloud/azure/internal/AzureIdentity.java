@@ -47,8 +47,8 @@ final class AzureIdentity {
 
   private final Map<String, String> environment;
 
-  /** Managed identities send the numbers as texts, and some only the end. */
-  private record Issued(String access_token, Long expires_in, Long expires_on) {}
+  /** Managed identities send the numbers as texts, and some leave expires_in out or empty. */
+  private record Issued(String access_token, String expires_in, Long expires_on) {}
 
   private record Signer(Certificate certificate, PrivateKey key) {}
 
@@ -64,7 +64,7 @@ final class AzureIdentity {
     long seconds =
         issued.expires_on() != null
             ? issued.expires_on() - Instant.now().getEpochSecond()
-            : issued.expires_in();
+            : Long.parseLong(issued.expires_in());
     return new Tokens.Token(issued.access_token(), Duration.ofSeconds(seconds));
   }
 
@@ -173,7 +173,13 @@ final class AzureIdentity {
       Signer signer = signer(new File(environment.get(CERTIFICATE)));
       byte[] print = MessageDigest.getInstance("SHA-1").digest(signer.certificate().getEncoded());
       Map<String, String> header =
-          Map.of("alg", "RS256", "typ", "JWT", "x5t", Base64.getUrlEncoder().encodeToString(print));
+          Map.of(
+              "alg",
+              "RS256",
+              "typ",
+              "JWT",
+              "x5t",
+              Base64.getUrlEncoder().withoutPadding().encodeToString(print));
       return TokenRequests.signed(GSON.toJson(header), GSON.toJson(claims), signer.key());
     } catch (IOException | GeneralSecurityException e) {
       throw requests.unusable(

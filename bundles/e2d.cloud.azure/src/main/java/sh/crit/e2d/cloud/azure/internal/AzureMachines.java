@@ -3,7 +3,9 @@ package sh.crit.e2d.cloud.azure.internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -18,11 +20,15 @@ final class AzureMachines {
   static final String MACHINES = "/providers/Microsoft.Compute/virtualMachines";
   private static final String NETWORK = "?api-version=2024-05-01";
 
+  /** The interfaces of a uniform set exist in no later version of the Network API. */
+  static final String UNIFORM_NETWORK = "?api-version=2018-10-01";
+
   private final ResourceManager api;
   private final PeerSearch search;
   private final String group;
   private final Map<String, AzureResource> interfaces =
       new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+  private final Set<String> added = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private boolean listed;
 
   /**
@@ -42,22 +48,39 @@ final class AzureMachines {
   void addSet(AzureResource set, boolean asPeers) throws E2dException {
     api.events().consider(set);
     if (set.isFlexible()) {
-      String filter = HttpApi.encoded("'virtualMachineScaleSet/id' eq '" + set.id() + "'");
-      for (AzureResource machine :
-          api.list(search, group + MACHINES, WITH_STATE + "&$filter=" + filter)) {
-        addOrdinary(machine);
-      }
+      addFlexible(set);
       return;
     }
     List<AzureResource> machines = api.list(search, set.id() + "/virtualMachines", WITH_STATE);
     if (asPeers && set.overprovisions()) {
       awaitExtras(set, machines);
     }
-    // This list exists in no later version of the API.
-    know(api.list(search, set.id() + "/networkInterfaces", "?api-version=2018-10-01"));
+    know(api.interfacesOf(search, set));
     for (AzureResource machine : machines) {
-      add(machine, machine.networkInterface().map(interfaces::get));
+      add(machine, UNIFORM_NETWORK);
     }
+  }
+
+  /** Azure may filter a list by the caller's permissions instead of refusing it. */
+  private void addFlexible(AzureResource set) throws E2dException {
+    String filter = HttpApi.encoded("'virtualMachineScaleSet/id' eq '" + set.id() + "'");
+    List<AzureResource> machines =
+        api.list(search, group + MACHINES, WITH_STATE + "&$filter=" + filter);
+    if (machines.isEmpty() && set.hasMachines()) {
+      search.mayLack(
+          search.failure(
+              ErrorCode.UNREACHABLE,
+              "lists none of the machines of the scale set "
+                  + Reply.line(set.name())
+                  + "; check that this node has the role Reader for the whole resource group"));
+    }
+    for (AzureResource machine : machines) {
+      addOrdinary(machine);
+    }
+  }
+
+  boolean contains(AzureResource machine) {
+    return added.contains(machine.id());
   }
 
   /**
@@ -87,38 +110,53 @@ final class AzureMachines {
       know(api.list(search, group + "/providers/Microsoft.Network/networkInterfaces", NETWORK));
       listed = true;
     }
-    Optional<String> id = machine.networkInterface().filter(any -> machine.off().isEmpty());
-    if (id.isPresent() && !interfaces.containsKey(id.get())) {
-      // It may be in another resource group.
-      try {
-        know(List.of(api.get(search, id.get(), NETWORK)));
-      } catch (E2dException e) {
-        search.mayLack(e);
-      }
-    }
-    add(machine, id.map(interfaces::get));
+    add(machine, NETWORK);
   }
 
   private void know(List<AzureResource> found) {
     found.forEach(each -> interfaces.put(each.id(), each));
   }
 
-  private void add(AzureResource machine, Optional<AzureResource> network) throws E2dException {
-    Optional<String> address = network.flatMap(AzureResource::address);
+  private void add(AzureResource machine, String networkVersion) throws E2dException {
+    added.add(machine.id());
     api.events().consider(machine);
     api.noteRegion(machine);
+    String name = "machine " + machine.name();
+    if (machine.isPooled()) {
+      search.leaveOut(name, "it is in a standby pool");
+      return;
+    }
+    Optional<String> address;
+    try {
+      address = primaryInterface(machine, networkVersion).flatMap(AzureResource::address);
+    } catch (E2dException e) {
+      search.mayLack(e);
+      return;
+    }
     search.describe(machine.machineId(), address, machine.zone(), machine.state());
     if (machine.off().isPresent()) {
-      search.leaveOut("machine " + machine.name(), "its state is " + machine.off().get());
+      search.leaveOut(name, "its state is " + machine.off().get());
     } else if (address.isPresent()) {
       search.add(address.get());
-    } else if (machine.networkInterface().isPresent() && network.isEmpty()) {
-      search.mayLack(
-          search.failure(
-              ErrorCode.UNREACHABLE,
-              "does not list the interface of " + Reply.line(machine.name())));
     } else {
-      search.leaveOut("machine " + machine.name(), "it has no private address");
+      search.leaveOut(name, "it has no private address");
     }
+  }
+
+  /** An interface that was not listed may be new, deleted, or in another resource group. */
+  private Optional<AzureResource> primaryInterface(AzureResource machine, String version)
+      throws E2dException {
+    Optional<String> id = machine.networkInterface();
+    Optional<AzureResource> known = id.map(interfaces::get);
+    boolean needed = id.isPresent() && machine.off().isEmpty();
+    if (known.isPresent() || !needed) {
+      return known;
+    }
+    Optional<AzureResource> found = api.find(search, id.get(), version);
+    if (found.isEmpty() && !machine.isDefunct()) {
+      throw search.failure(
+          ErrorCode.UNREACHABLE, "does not list the interface of " + Reply.line(machine.name()));
+    }
+    return found;
   }
 }

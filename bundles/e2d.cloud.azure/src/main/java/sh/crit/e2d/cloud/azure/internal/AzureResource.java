@@ -44,7 +44,7 @@ record AzureResource(
       NetworkProfile networkProfile,
       List<Part> ipConfigurations) {}
 
-  record InstanceView(List<PowerStatus> statuses) {}
+  record InstanceView(List<PowerStatus> statuses, boolean isVMInStandbyPool) {}
 
   record PowerStatus(String code) {}
 
@@ -79,6 +79,21 @@ record AzureResource(
   /** Whether a set has more machines than it shall have. */
   boolean isExceededBy(int machines) {
     return sku != null && sku.capacity() != null && machines > sku.capacity();
+  }
+
+  /** Whether a set has finished scaling to at least one machine. */
+  boolean hasMachines() {
+    return is("Succeeded") && sku != null && sku.capacity() != null && sku.capacity() > 0;
+  }
+
+  /** Whether a machine is in its set's standby pool, which is Azure's kind of warm pool. */
+  boolean isPooled() {
+    return properties.instanceView() != null && properties.instanceView().isVMInStandbyPool();
+  }
+
+  /** Whether a machine has no power state because its creation failed or it is being deleted. */
+  boolean isDefunct() {
+    return is("Failed", "Deleting") && power().isEmpty();
   }
 
   /** Whether Azure is at one of these operations. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -26,20 +27,25 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=azure/tags")
 public final class AzureTags implements DiscoveryProvider {
-  /** Azure tells a machine's state 12 times a minute, to all nodes together. */
-  private static final Duration RUNS = Duration.ofMinutes(1);
+  /** Azure allows 12 reads of a machine a minute, shared by all nodes and the operator's tools. */
+  private static final Duration STATE_LIFE = Duration.ofSeconds(90);
 
-  /**
-   * Shorter, because a machine that is started may have the data; it takes about as long to boot.
-   */
-  private static final Duration IS_OFF = Duration.ofSeconds(30);
+  /** Azure may briefly report a machine as stopped while it creates or starts it. */
+  private static final Duration CHANGING_STATE_LIFE = Duration.ofSeconds(30);
 
   private final ResourceManager api;
   private final MachineCensus census;
   private final LongSupplier nanos;
   private final Map<String, KnownState> states = new HashMap<>();
 
-  private record KnownState(AzureResource machine, long endNanos) {}
+  private record KnownState(AzureResource listed, AzureResource machine, long endNanos) {
+    /** Starting or stopping a machine changes its provisioning state, which the list includes. */
+    boolean describes(AzureResource now) {
+      return listed.machineId().equals(now.machineId())
+          && Objects.equals(
+              listed.properties().provisioningState(), now.properties().provisioningState());
+    }
+  }
 
   /** Uses the environment of this process. */
   @Activate
@@ -91,15 +97,16 @@ public final class AzureTags implements DiscoveryProvider {
     String group = api.group(search);
     AzureMachines machines = new AzureMachines(api, search, group);
     states.values().removeIf(known -> nanos.getAsLong() - known.endNanos() >= 0);
-    for (AzureResource machine :
-        api.list(search, group + AzureMachines.MACHINES, AzureMachines.COMPUTE)) {
-      if (machine.has(tags)) {
-        machines.addOrdinary(withState(search, machine));
-      }
-    }
+    // Sets come first, because one request returns the states of all their machines.
     for (AzureResource set : api.list(search, group + AzureMachines.SETS, AzureMachines.COMPUTE)) {
       if (set.has(tags)) {
         machines.addSet(set, asPeers);
+      }
+    }
+    for (AzureResource machine :
+        api.list(search, group + AzureMachines.MACHINES, AzureMachines.COMPUTE)) {
+      if (machine.has(tags) && !machines.contains(machine)) {
+        machines.addOrdinary(withState(search, machine));
       }
     }
   }
@@ -107,14 +114,15 @@ public final class AzureTags implements DiscoveryProvider {
   /** A list has no states. A machine without one counts as running: a peer too many is safe. */
   private AzureResource withState(PeerSearch search, AzureResource machine) throws E2dException {
     KnownState known = states.get(machine.id());
-    if (known != null && known.machine().machineId().equals(machine.machineId())) {
-      return known.machine().off().isPresent() ? known.machine() : machine;
+    if (known != null && known.describes(machine)) {
+      boolean leftOut = known.machine().off().isPresent() || known.machine().isPooled();
+      return leftOut ? known.machine() : machine;
     }
     long asked = nanos.getAsLong();
     try {
       AzureResource now = api.get(search, machine.id(), AzureMachines.WITH_STATE);
-      Duration valid = now.off().isPresent() ? IS_OFF : RUNS;
-      states.put(machine.id(), new KnownState(now, asked + valid.toNanos()));
+      Duration valid = now.is("Creating", "Updating") ? CHANGING_STATE_LIFE : STATE_LIFE;
+      states.put(machine.id(), new KnownState(machine, now, asked + valid.toNanos()));
       return now;
     } catch (E2dException e) {
       if (e.code() == ErrorCode.CANCELLED) {

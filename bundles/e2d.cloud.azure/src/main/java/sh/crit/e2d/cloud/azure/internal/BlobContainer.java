@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +27,7 @@ import sh.crit.e2d.spi.storage.ChunkedUpload;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.HttpStore;
 import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** A folder of a container, as block blobs. */
@@ -37,6 +39,16 @@ final class BlobContainer extends HttpStore {
 
   private static final String CODE = "x-ms-error-code";
   private static final Set<String> CONDITIONS = Set.of("BlobAlreadyExists", "ConditionNotMet");
+
+  /** Explanations by error code. */
+  private static final Map<String, String> OBSTACLES =
+      Map.of(
+          "BlobArchived",
+          "is in the archive tier%s; rehydrate it, and exclude the backups from lifecycle rules that archive blobs",
+          "BlobBeingRehydrated",
+          "is being rehydrated%s; wait until that ends, which can take hours",
+          "InvalidBlobOrBlock",
+          "has blocks from another program's upload%s; copy the blob if you need it, and delete it");
 
   private final BlobAccount account;
 
@@ -72,6 +84,9 @@ final class BlobContainer extends HttpStore {
     if (code.equals("InvalidBlockList")) {
       return failure(ErrorCode.UNREACHABLE, key, "another writer has discarded the upload" + said);
     }
+    if (OBSTACLES.containsKey(code)) {
+      return failure(ErrorCode.STORAGE_UNUSABLE, key, OBSTACLES.get(code).formatted(said));
+    }
     if (reply.status() == 403) {
       String remedy =
           code.equals("AuthenticationFailed")
@@ -79,7 +94,7 @@ final class BlobContainer extends HttpStore {
               : "it takes " + account.needs() + ", and a network that the account allows";
       return failure(ErrorCode.STORAGE_UNUSABLE, key, "access is denied" + said + "; " + remedy);
     }
-    // Leases, archived and immutable blobs have the statuses of conditions too.
+    // Leased and immutable blobs have the statuses of conditions too.
     boolean other = List.of(400, 409, 412).contains(reply.status()) && !CONDITIONS.contains(code);
     return other
         ? failure(ErrorCode.STORAGE_UNUSABLE, key, "request rejected" + said)
@@ -107,16 +122,50 @@ final class BlobContainer extends HttpStore {
 
   @Override
   protected List<StoredObject> search(String prefix) throws E2dException {
-    Paging paging =
-        next -> {
-          Map<String, String> query =
-              new TreeMap<>(
-                  Map.of("restype", "container", "comp", "list", "prefix", prefix, "marker", next));
-          query.put("maxresults", "1000");
-          query.values().removeIf(String::isEmpty);
-          return to("", query, HttpRequest.Builder::GET);
-        };
-    return pages(prefix, paging, BlobListing::page);
+    return search(prefix, BlobListing.PAGE_SIZE);
+  }
+
+  private List<StoredObject> search(String prefix, int pageSize) throws E2dException {
+    return pages(
+        prefix,
+        next -> listing(pageSize, Map.of("prefix", prefix, "marker", next)),
+        xml -> BlobListing.page(xml, pageSize));
+  }
+
+  private HttpRequest.Builder listing(int pageSize, Map<String, String> options)
+      throws E2dException {
+    Map<String, String> query = new TreeMap<>(options);
+    query.values().removeIf(String::isEmpty);
+    query.putAll(
+        Map.of("restype", "container", "comp", "list", "maxresults", Integer.toString(pageSize)));
+    return to("", query, HttpRequest.Builder::GET);
+  }
+
+  List<String> names(String prefix, int pageSize) throws E2dException {
+    return search(at().folder() + prefix, pageSize).stream()
+        .flatMap(object -> at().name(object.name()).stream())
+        .toList();
+  }
+
+  /**
+   * Reads only the first page of the names that begin with {@link #newest} and the suffix.
+   *
+   * @param include what else to list, if anything; nothing is returned if the account rejects it
+   */
+  List<BlobListing.Sample> sample(String suffix, String include) throws E2dException {
+    String prefix = at().key(newest()) + suffix;
+    Reply reply =
+        http()
+            .call(
+                listing(BlobListing.PAGE_SIZE, Map.of("prefix", prefix, "include", include))
+                    .build());
+    boolean unsupported = !include.isEmpty() && List.of(400, 409).contains(reply.status());
+    return unsupported ? List.of() : answered(prefix, reply, BlobListing::samples);
+  }
+
+  @Override
+  public Optional<StoreDiagnostics> diagnostics() {
+    return Optional.of(new BlobDiagnostics(this, InstantSource.system()));
   }
 
   @Override

@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -19,32 +21,76 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Parses what Azure says about blobs. What is invalid ends with a runtime exception. */
 final class BlobListing {
+  static final int PAGE_SIZE = 1000;
+
+  /**
+   * What a listed blob reveals about its account's settings.
+   *
+   * @param defaultTier whether the tier is the account's default
+   * @param remainingDays present if the blob is soft-deleted
+   */
+  record Sample(
+      String name,
+      Instant modified,
+      String tier,
+      boolean defaultTier,
+      Optional<Integer> remainingDays) {}
+
   private BlobListing() {}
 
   /** The version of a blob is its entity tag, which has quotes in headers only. */
   static StoredObject object(String key, long size, String modified, String tag) {
-    Instant time = DateTimeFormatter.RFC_1123_DATE_TIME.parse(modified, Instant::from);
-    return new StoredObject(key, size, time, tag.replace("\"", ""));
+    return new StoredObject(key, size, time(modified), tag.replace("\"", ""));
+  }
+
+  private static Instant time(String text) {
+    return DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
   }
 
   /** Reads an answer of List Blobs. */
-  static HttpStore.Page page(String xml) {
+  static HttpStore.Page page(String xml, int pageSize) {
     Element root = parse(xml);
-    if (!root.getTagName().equals("EnumerationResults")) {
-      throw new IllegalArgumentException("no list of blobs");
+    if (root.getElementsByTagName("Blob").getLength() >= pageSize && !has(root, "NextMarker")) {
+      throw new IllegalArgumentException("a full page does not say whether it is the last");
     }
     List<StoredObject> objects = new ArrayList<>();
-    NodeList blobs = root.getElementsByTagName("Blob");
-    for (int i = 0; i < blobs.getLength(); i++) {
-      Element blob = (Element) blobs.item(i);
-      // Accounts with a hierarchical namespace also list their directories.
-      if (!text(blob, "ResourceType").equals("directory")) {
-        long size = Long.parseLong(text(blob, "Content-Length"));
-        objects.add(
-            object(text(blob, "Name"), size, text(blob, "Last-Modified"), text(blob, "Etag")));
-      }
+    for (Element blob : blobs(root)) {
+      long size = Long.parseLong(text(blob, "Content-Length"));
+      objects.add(
+          object(text(blob, "Name"), size, text(blob, "Last-Modified"), text(blob, "Etag")));
     }
     return new HttpStore.Page(objects, text(root, "NextMarker"));
+  }
+
+  static List<Sample> samples(String xml) {
+    return blobs(parse(xml)).stream().map(BlobListing::sample).toList();
+  }
+
+  private static Sample sample(Element blob) {
+    return new Sample(
+        text(blob, "Name"),
+        time(text(blob, "Last-Modified")),
+        text(blob, "AccessTier"),
+        text(blob, "AccessTierInferred").equals("true"),
+        Optional.of(text(blob, "RemainingRetentionDays"))
+            .filter(days -> !days.isEmpty())
+            .map(Integer::valueOf));
+  }
+
+  /** Skips the directories that accounts with a hierarchical namespace also list. */
+  private static List<Element> blobs(Element root) {
+    if (!root.getTagName().equals("EnumerationResults") || !has(root, "Blobs")) {
+      throw new IllegalArgumentException("no list of blobs");
+    }
+    NodeList all = root.getElementsByTagName("Blob");
+    return IntStream.range(0, all.getLength())
+        .mapToObj(i -> (Element) all.item(i))
+        .filter(blob -> !text(blob, "ResourceType").equals("directory"))
+        .toList();
+  }
+
+  private static boolean has(Element parent, String name) {
+    return parent.getElementsByTagName(name).getLength() > 0;
   }
 
   private static String text(Element parent, String name) {

@@ -108,6 +108,15 @@ final class ResourceManager implements AutoCloseable {
     return read(search, send(search, encoded(path) + query), AzureResource.class);
   }
 
+  /** Like {@link #get}, but empty if Azure reports that the resource does not exist. */
+  Optional<AzureResource> find(PeerSearch search, String path, String query) throws E2dException {
+    Reply reply = send(search, encoded(path) + query);
+    if (isNotFound(reply)) {
+      return Optional.empty();
+    }
+    return Optional.of(read(search, reply, AzureResource.class));
+  }
+
   /**
    * Whether the path of a uniform set's machine leads to none, or to another one. Any other machine
    * that is missing may have been moved to another resource group, and so may a whole set.
@@ -126,6 +135,10 @@ final class ResourceManager implements AutoCloseable {
     return present != null && !present.equalsIgnoreCase(machine.group(2));
   }
 
+  private static boolean isNotFound(Reply reply) {
+    return reply.status() == 404 && errorCode(reply).endsWith("NotFound");
+  }
+
   private static String errorCode(Reply reply) {
     return reply.read(body -> GSON.fromJson(body, Refused.class).error().code()).orElse("");
   }
@@ -141,11 +154,11 @@ final class ResourceManager implements AutoCloseable {
       return Optional.empty();
     }
     String path = parts.group(2) + AzureResource.PROVIDER + parts.group(1);
-    Reply reply = send(search, encoded(path) + AzureMachines.WITH_STATE);
-    if (reply.status() == 404 && errorCode(reply).endsWith("NotFound")) {
+    Optional<AzureResource> found = find(search, path, AzureMachines.WITH_STATE);
+    if (found.isEmpty() || found.get().isPooled()) {
       return Optional.empty();
     }
-    AzureResource machine = read(search, reply, AzureResource.class);
+    AzureResource machine = found.get();
     boolean elsewhere = !regions.isEmpty() && !regions.contains(machine.region());
     if (elsewhere || !machine.machineId().equals(id)) {
       return Optional.empty();
@@ -158,15 +171,24 @@ final class ResourceManager implements AutoCloseable {
 
   /** Reads all pages of a list. */
   List<AzureResource> list(PeerSearch search, String path, String query) throws E2dException {
-    List<AzureResource> all = new ArrayList<>();
-    for (String next = encoded(path) + query; !next.isEmpty(); ) {
-      Resources page = read(search, send(search, next), Resources.class);
-      all.addAll(page.value());
+    return pages(search, send(search, encoded(path) + query));
+  }
+
+  /** Lists the interfaces of a uniform set. Azure answers 404 if the set has none. */
+  List<AzureResource> interfacesOf(PeerSearch search, AzureResource set) throws E2dException {
+    Reply first =
+        send(search, encoded(set.id()) + "/networkInterfaces" + AzureMachines.UNIFORM_NETWORK);
+    return isNotFound(first) ? List.of() : pages(search, first);
+  }
+
+  private List<AzureResource> pages(PeerSearch search, Reply first) throws E2dException {
+    Resources page = read(search, first, Resources.class);
+    List<AzureResource> all = new ArrayList<>(page.value());
+    while (page.nextLink() != null && !page.nextLink().isEmpty()) {
       // The token goes to no other host, and Azure leaves spaces of filters in its links.
-      next =
-          Objects.requireNonNullElse(page.nextLink(), "")
-              .replaceFirst("^https?://[^/]*", "")
-              .replace(" ", "%20");
+      String next = page.nextLink().replaceFirst("^https?://[^/]*", "").replace(" ", "%20");
+      page = read(search, send(search, next), Resources.class);
+      all.addAll(page.value());
     }
     return all;
   }

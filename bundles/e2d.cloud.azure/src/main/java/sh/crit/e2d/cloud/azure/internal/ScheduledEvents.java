@@ -4,6 +4,8 @@ import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -11,7 +13,7 @@ import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
 
 /**
- * What Azure's metadata service announces to this machine.
+ * This machine's notice: a scheduled event, or its membership in a standby pool.
  *
  * <p>The first request switches these events on, and from then on a restart that a user orders
  * waits 15 minutes. So they are asked for only where they can bring a notice.
@@ -22,6 +24,9 @@ final class ScheduledEvents {
   private final AzureIdentity identity;
   private final HttpApi http;
   private volatile boolean expected;
+
+  /** The paths of the machines that were last seen in a standby pool. */
+  private final Set<String> pooled = new ConcurrentSkipListSet<>(String.CASE_INSENSITIVE_ORDER);
 
   record Schedule(@SerializedName("Events") List<Entry> events) {
     Schedule {
@@ -41,7 +46,7 @@ final class ScheduledEvents {
     }
   }
 
-  record Named(String name) {
+  record Named(String name, String resourceId) {
     Named {
       Objects.requireNonNull(name, "name");
     }
@@ -57,6 +62,11 @@ final class ScheduledEvents {
     if (resource.getsNotices()) {
       expected = true;
     }
+    if (resource.isPooled()) {
+      pooled.add(resource.id());
+    } else if (resource.properties().instanceView() != null) {
+      pooled.remove(resource.id());
+    }
   }
 
   /** Each machine is also told the events of the others in its set. */
@@ -65,16 +75,18 @@ final class ScheduledEvents {
         expected
             ? read(search, "scheduledevents?api-version=2020-07-01", Schedule.class).events()
             : List.of();
-    if (events.isEmpty()) {
+    if (events.isEmpty() && pooled.isEmpty()) {
       return MachineNotice.NONE;
     }
-    String own = read(search, "instance/compute?api-version=2021-02-01", Named.class).name();
-    if (events.stream().anyMatch(event -> event.is("Preempt", own))) {
+    Named own = read(search, "instance/compute?api-version=2021-02-01", Named.class);
+    if (events.stream().anyMatch(event -> event.is("Preempt", own.name()))) {
       return MachineNotice.INTERRUPTION;
     }
-    return events.stream().anyMatch(event -> event.is("Terminate", own))
-        ? MachineNotice.TERMINATION
-        : MachineNotice.NONE;
+    if (events.stream().anyMatch(event -> event.is("Terminate", own.name()))) {
+      return MachineNotice.TERMINATION;
+    }
+    boolean inPool = own.resourceId() != null && pooled.contains(own.resourceId());
+    return inPool ? MachineNotice.RESERVE : MachineNotice.NONE;
   }
 
   private <T> T read(PeerSearch search, String path, Class<T> type) throws E2dException {

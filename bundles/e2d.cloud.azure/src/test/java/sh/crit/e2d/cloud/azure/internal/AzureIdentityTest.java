@@ -144,6 +144,7 @@ class AzureIdentityTest {
       assertArrayEquals(
           MessageDigest.getInstance("SHA-1").digest(certificate.getEncoded()),
           Base64.getUrlDecoder().decode(field(parts[0], "x5t")));
+      assertEquals(-1, field(parts[0], "x5t").indexOf('='), "JWS has no padding");
       assertEquals(azure.url() + last.path, field(parts[1], "aud"));
     }
   }
@@ -221,5 +222,14 @@ class AzureIdentityTest {
         AzureIdentity.authorityOf("a.blob.core.usgovcloudapi.net"));
     assertEquals(
         "https://login.chinacloudapi.cn", AzureIdentity.authorityOf("management.chinacloudapi.cn"));
+  }
+
+  @Test
+  void anEmptyLifetimeIsIgnored() throws Exception {
+    String end = "" + (Instant.now().getEpochSecond() + 900);
+    azure.fault =
+        (request, usual) ->
+            Told.of(200, Map.of("access_token", "issued", "expires_in", "", "expires_on", end));
+    assertTrue(issue().valid().toSeconds() > 600);
   }
 }

@@ -257,4 +257,62 @@ class AzureScaleSetTest extends DiscoveryContract {
     String id = provider.machines(old, Set.of()).orElseThrow().get(0).id();
     assertEquals(Optional.of(State.STOPPED), provider.state(query(), id));
   }
+
+  @Test
+  void aFailedMachineWithoutAnInterfaceIsLeftOutUnlessItRuns() throws Exception {
+    String set = cloud.set("etcd", "Uniform", Map.of());
+    cloud.uniform(set, "10.0.0.1", "running");
+    String failed = cloud.uniform(set, "10.0.0.2", "running");
+    cloud.resources.remove(failed + "/networkInterfaces/nic");
+    cloud.property(failed, "provisioningState", "Failed");
+    assertEquals(at("10.0.0.1"), foundDespite("does not list the interface"));
+
+    cloud.property(failed, "instanceView", Map.of());
+    assertEquals(at("10.0.0.1"), find(matches()).peers());
+    assertEquals(2, listedBy(provider).size());
+
+    cloud.api.fault =
+        (request, usual) -> request.path.endsWith("/nic") ? Told.of(404, "") : usual.get();
+    assertEquals(at("10.0.0.1"), foundDespite("404"), "a proxy's answer proves nothing");
+  }
+
+  @Test
+  void aFlexibleSetWhoseMachinesAreHiddenIsNotEmpty() throws Exception {
+    String set = cloud.set("etcd", "Flexible", Map.of());
+    cloud.property(set, "provisioningState", "Succeeded");
+    cloud.field(set, "sku", Map.of("capacity", 0));
+    assertEquals(List.of(), find(matches()).peers());
+    cloud.field(set, "sku", Map.of("capacity", 3));
+    assertFails(ErrorCode.UNREACHABLE, "role Reader", matches());
+  }
+
+  @Test
+  void machinesInAStandbyPoolTakeNoPart() throws Exception {
+    String set = cloud.set("etcd", "Flexible", Map.of());
+    cloud.ordinary(set, FakeAzure.GROUP, "10.0.0.1", "running", Map.of());
+    cloud.view(
+        cloud.ordinary(set, FakeAzure.GROUP, "10.0.0.2", "running", Map.of()), "deallocated", true);
+    cloud.ownId = cloud.ordinary(set, FakeAzure.GROUP, "10.0.0.3", "running", Map.of());
+    cloud.view(cloud.ownId, "running", true);
+
+    assertEquals(at("10.0.0.1"), find(matches()).peers());
+    assertEquals(1, listedBy(provider).size());
+    assertEquals(MachineNotice.RESERVE, provider.notice(query()));
+
+    cloud.view(cloud.ownId, "running", false);
+    assertEquals(at("10.0.0.1", "10.0.0.3"), find(matches()).peers());
+    assertEquals(MachineNotice.NONE, provider.notice(query()));
+    assertEquals(0, cloud.count("scheduledevents"));
+  }
+
+  @Test
+  void aLinkWithoutAPathDoesNotEndAList() {
+    providerOf(List.of("10.0.0.1"));
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("/virtualMachines")
+                ? Told.of(200, Map.of("value", List.of(), "nextLink", cloud.api.url()))
+                : usual.get();
+    assertFails(ErrorCode.UNREACHABLE, "invalid link", matches());
+  }
 }

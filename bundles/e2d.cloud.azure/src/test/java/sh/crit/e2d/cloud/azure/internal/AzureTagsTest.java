@@ -78,17 +78,59 @@ class AzureTagsTest extends DiscoveryContract {
     cloud.ordinary("", "/subscriptions/sub/resourceGroups/net", "10.0.0.1", "running", tags);
     cloud.uniform(cloud.set("etcd", "Uniform", tags), "10.0.0.2", "running");
     cloud.uniform(cloud.set("other", "Uniform", Map.of()), "10.8.8.8", "running");
-    assertEquals(at("10.0.0.1", "10.0.0.2"), find(tags).peers());
+    assertEquals(at("10.0.0.2", "10.0.0.1"), find(tags).peers());
   }
 
   @Test
-  void theStateOfAMachineThatIsOffIsAskedAgainSooner() throws Exception {
+  void fiveNodesUseLessThanAThirdOfAMachinesReads() throws Exception {
     cloud.ordinary("", FakeAzure.GROUP, "10.0.0.1", "running", Map.of("cluster", "etcd"));
     cloud.ordinary("", FakeAzure.GROUP, "10.0.0.2", "stopped", Map.of("cluster", "etcd"));
+    int minutes = 6;
+    for (int second = 0; second < minutes * 60; second += 10) {
+      nanos = Duration.ofSeconds(second).toNanos();
+      assertEquals(at("10.0.0.1"), find(matches()).peers());
+    }
+    long reads = 5 * Math.max(cloud.count("/vm0?"), cloud.count("/vm2?"));
+    assertTrue(reads < 12 * minutes / 3, reads + " reads");
+  }
+
+  @Test
+  void aMachineThatIsStartedIsFoundAtOnce() throws Exception {
+    String id =
+        cloud.ordinary("", FakeAzure.GROUP, "10.0.0.1", "stopped", Map.of("cluster", "etcd"));
+    cloud.property(id, "provisioningState", "Succeeded");
+    assertEquals(List.of(), find(matches()).peers());
+    cloud.property(id, "provisioningState", "Updating");
+    cloud.view(id, "starting", false);
     assertEquals(at("10.0.0.1"), find(matches()).peers());
-    nanos = Duration.ofSeconds(30).toNanos();
+  }
+
+  @Test
+  void anEmptyUniformSetHidesNoOtherMachine() throws Exception {
+    providerOf(List.of("10.0.0.1"));
+    cloud.set("old", "Uniform", Map.of("cluster", "etcd"));
     assertEquals(at("10.0.0.1"), find(matches()).peers());
-    assertEquals(List.of(1L, 2L), List.of(cloud.count("/vm0?"), cloud.count("/vm2?")));
+  }
+
+  @Test
+  void aTaggedMachineOfATaggedSetIsReadOnce() throws Exception {
+    Map<String, String> tags = Map.of("cluster", "etcd");
+    cloud.ordinary(
+        cloud.set("etcd", "Flexible", tags), FakeAzure.GROUP, "10.0.0.1", "stopped", tags);
+    assertEquals(1, find(tags).leftOut().size());
+    assertEquals(0, cloud.count("/vm1?"));
+  }
+
+  @Test
+  void aMachineInAStandbyPoolIsNeitherAPeerNorAwaited() throws Exception {
+    String path =
+        cloud.ordinary("", FakeAzure.GROUP, "10.0.0.1", "running", Map.of("cluster", "etcd"));
+    String id = listedBy(provider).get(0).id();
+    cloud.view(path, "running", true);
+    nanos = Duration.ofMinutes(2).toNanos();
+    assertEquals(List.of(), find(matches()).peers());
+    assertEquals(List.of(), find(matches()).peers(), "from the cached state");
+    assertEquals(Optional.empty(), provider.state(query(), id));
   }
 
   /** Three nodes that wait for two minutes ask that often. */

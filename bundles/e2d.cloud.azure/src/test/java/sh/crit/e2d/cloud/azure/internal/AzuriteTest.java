@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,6 +23,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.contracts.storage.StoreContract;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 import sh.crit.e2d.testkit.cloud.StorageEmulator;
@@ -78,6 +80,22 @@ class AzuriteTest extends StoreContract {
       E2dException e = assertThrows(E2dException.class, () -> store.find("a"));
       assertEquals(ErrorCode.STORAGE_UNUSABLE, e.code());
       assertFalse(e.getMessage().contains("hidden"), e.getMessage());
+    }
+  }
+
+  @Test
+  void diagnosticsNeedNoFurtherPermission() throws Exception {
+    try (Store store = with("AZURE_STORAGE_SAS_TOKEN", StorageEmulator.signature())) {
+      List<String> names = List.of(store.newest(), store.newest() + ".history/1", "z");
+      for (String name : names) {
+        try (Upload upload = store.write(name)) {
+          upload.complete(Condition.ABSENT);
+        }
+      }
+      StoreDiagnostics diagnostics = store.diagnostics().orElseThrow();
+      assertEquals(names, diagnostics.listInPages("", 2));
+      assertEquals(Optional.empty(), diagnostics.billing());
+      assertEquals(List.of(), diagnostics.lifecycleWarnings());
     }
   }
 }

@@ -149,6 +149,7 @@ class BlobContainerTest extends StoreContract {
     "412, LeaseIdMissing, LeaseIdMissing",
     "409, BlobImmutableDueToPolicy, Immutable",
     "403, AuthorizationPermissionMismatch, Storage Blob Data Contributor",
+    "400, InvalidBlobOrBlock, another program",
     "403, AuthenticationFailed, clock",
     "404, ContainerNotFound, 'backups'' does not exist'"
   })
@@ -177,7 +178,8 @@ class BlobContainerTest extends StoreContract {
       strings = {
         "",
         "<html/>",
-        "<EnumerationResults><Blob/></EnumerationResults>",
+        "<EnumerationResults/>",
+        "<EnumerationResults><Blobs><Blob/></Blobs></EnumerationResults>",
         "<!DOCTYPE a []><EnumerationResults/>"
       })
   void anInvalidListIsNotAnEmptyOne(String body) throws Exception {
@@ -231,5 +233,31 @@ class BlobContainerTest extends StoreContract {
             () -> BlobAccount.of("account.blob", Map.of("AZURE_STORAGE_" + name, value)));
     assertTrue(e.getMessage().startsWith("AZURE_STORAGE_" + name), e.getMessage());
     assertFalse(e.getMessage().contains("hidden"), e.getMessage());
+  }
+
+  @Test
+  void aFullPageWithoutAMarkerIsNotTheLast() throws Exception {
+    String blob =
+        "<Blob><Name>a</Name><Properties><Last-Modified>Mon, 11 Apr 2022 22:26:58 GMT</Last-Modified>"
+            + "<Etag>1</Etag><Content-Length>1</Content-Length></Properties></Blob>";
+    String start = "<EnumerationResults><Blobs>" + blob.repeat(1000) + "</Blobs>";
+    assertEquals(
+        1000,
+        BlobListing.page(start + "<NextMarker/></EnumerationResults>", 1000).objects().size());
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.equals("/backups")
+                ? Told.of(200, start + "</EnumerationResults>")
+                : usual.get();
+    try (Store store = open()) {
+      assertFails(ErrorCode.UNREACHABLE, "invalid answer", () -> store.list(""));
+    }
+  }
+
+  @Test
+  void anArchivedBlobNamesItsRemedy() throws Exception {
+    cloud.tier = "Archive";
+    write(new byte[1], Condition.NONE);
+    assertFails(ErrorCode.STORAGE_UNUSABLE, "rehydrate", this::read);
   }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -27,13 +28,21 @@ final class FakeAzure implements AutoCloseable {
 
   final LocalApi api = new LocalApi(this::answer);
   volatile String ownSet = "";
+  volatile String ownId = "";
   volatile String events = "";
+
+  /** The access tier of the blobs that are written from now on. */
+  volatile String tier = "Hot";
+
+  volatile int softDeleteDays;
+  volatile boolean versioning;
 
   /** By their IDs, which are not case-sensitive. */
   final Map<String, Map<String, Object>> resources = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   private final Map<String, Blob> blobs = new TreeMap<>();
   private final Map<String, Map<String, byte[]>> blocks = new HashMap<>();
+  private final Map<String, List<Blob>> history = new TreeMap<>();
   private int tags;
 
   /** Azure's token bucket for reads of one resource, without the 12 that it gains each minute. */
@@ -44,6 +53,7 @@ final class FakeAzure implements AutoCloseable {
   private static final class Blob {
     byte[] bytes;
     String tag;
+    String tier;
     final String modified =
         DateTimeFormatter.RFC_1123_DATE_TIME.format(Instant.now().atOffset(ZoneOffset.UTC));
 
@@ -108,9 +118,23 @@ final class FakeAzure implements AutoCloseable {
   }
 
   /** Adds an ordinary machine, with its interface in a resource group; the set may be empty. */
-  void ordinary(String set, String group, String address, String power, Map<String, String> with) {
+  String ordinary(
+      String set, String group, String address, String power, Map<String, String> with) {
     String name = "/vm" + resources.size();
     machine(GROUP + AzureMachines.MACHINES + name, group + NICS + name, address, power, with, set);
+    return GROUP + AzureMachines.MACHINES + name;
+  }
+
+  /** Sets a machine's power state, and whether it is in a standby pool. */
+  void view(String id, String power, boolean pooled) {
+    property(
+        id,
+        "instanceView",
+        Map.of(
+            "isVMInStandbyPool",
+            pooled,
+            "statuses",
+            List.of(Map.of("code", "PowerState/" + power))));
   }
 
   private void machine(
@@ -166,6 +190,8 @@ final class FakeAzure implements AutoCloseable {
               : Map.of(
                   "name",
                   "etcd_1",
+                  "resourceId",
+                  ownId,
                   "subscriptionId",
                   "sub",
                   "resourceGroupName",
@@ -175,13 +201,23 @@ final class FakeAzure implements AutoCloseable {
     } else if (!request.header("Authorization").equals("Bearer token-for-" + audience)) {
       return error(401, "InvalidAuthenticationInfo");
     } else if (manager) {
-      return manager(request);
+      return version(request.path).equals(request.query.get("api-version"))
+          ? manager(request)
+          : error(400, "NoRegisteredProviderFound");
     } else if (request.path.equals("/backups")) {
       return list(request);
     }
     return request.path.startsWith("/backups/")
         ? blob(request, request.path.substring("/backups/".length()))
         : error(404, "ContainerNotFound");
+  }
+
+  /** The version of the specification that this fake follows for a path. */
+  private static String version(String path) {
+    if (path.contains(NICS)) {
+      return "2024-05-01";
+    }
+    return path.contains("/networkInterfaces") ? "2018-10-01" : "2024-07-01";
   }
 
   private Told read(String id, boolean state) {
@@ -219,6 +255,11 @@ final class FakeAzure implements AutoCloseable {
                         || each.toString().contains("{id=" + filter.split("'", -1)[3] + "}"))
             .map(each -> shown(each, state))
             .toList();
+    boolean interfacesOfSet = path.endsWith("/networkInterfaces") && !path.endsWith(NICS);
+    return interfacesOfSet && all.isEmpty() ? error(404, "NotFound") : page(request, all);
+  }
+
+  private Told page(Asked request, List<Map<String, Object>> all) {
     int from = Integer.parseInt(request.query.getOrDefault("$skiptoken", "0"));
     Map<String, Object> page =
         new HashMap<>(Map.of("value", all.subList(from, Math.min(from + 50, all.size()))));
@@ -226,7 +267,7 @@ final class FakeAzure implements AutoCloseable {
       request.query.put("$skiptoken", "" + (from + 50));
       String query =
           request.query.entrySet().stream().map(Object::toString).collect(Collectors.joining("&"));
-      page.put("nextLink", api.url() + path + "?" + query);
+      page.put("nextLink", api.url() + request.path + "?" + query);
     }
     return Told.of(200, page);
   }
@@ -241,26 +282,46 @@ final class FakeAzure implements AutoCloseable {
 
   /** With a byte order mark, and a directory as accounts with a hierarchical namespace have. */
   private Told list(Asked request) {
+    boolean versions = versioning && "versions".equals(request.query.get("include"));
+    boolean deleted = softDeleteDays > 0 && "deleted".equals(request.query.get("include"));
     List<String> keys =
-        blobs.keySet().stream()
+        history.keySet().stream()
+            .filter(key -> versions || deleted || blobs.containsKey(key))
             .filter(key -> key.startsWith(request.query.getOrDefault("prefix", "")))
             .filter(key -> key.compareTo(request.query.getOrDefault("marker", "")) >= 0)
             .toList();
     StringBuilder xml =
         new StringBuilder(
             "\uFEFF<?xml version=\"1.0\" encoding=\"utf-8\"?><EnumerationResults><Blobs>");
-    String entry =
-        "<Blob><Name>%s</Name><Properties><Last-Modified>%s</Last-Modified><Etag>%s</Etag>"
-            + "<ResourceType>%s</ResourceType><Content-Length>%d</Content-Length></Properties></Blob>";
     for (String key : keys.subList(0, Math.min(2, keys.size()))) {
-      Blob blob = blobs.get(key);
-      xml.append(entry.formatted(key, blob.modified, blob.tag, "file", blob.bytes.length));
-      xml.append(entry.formatted(key + "-folder", blob.modified, blob.tag, "directory", 0));
+      List<Blob> all = history.get(key);
+      for (Blob blob : all.subList(versions ? 0 : all.size() - 1, all.size())) {
+        xml.append(entry(key, blob, "file", deleted && !blobs.containsKey(key)));
+      }
+      xml.append(entry(key + "-folder", all.get(0), "directory", false));
     }
     xml.append("</Blobs>")
         .append(
             keys.size() > 2 ? "<NextMarker>" + keys.get(2) + "</NextMarker>" : "<NextMarker />");
     return Told.of(200, xml.append("</EnumerationResults>").toString().replace("&", "&amp;"));
+  }
+
+  private String entry(String key, Blob blob, String type, boolean deleted) {
+    String days = "<RemainingRetentionDays>" + (softDeleteDays - 1) + "</RemainingRetentionDays>";
+    return """
+        <Blob><Name>%s</Name><Properties><Last-Modified>%s</Last-Modified><Etag>%s</Etag>
+        <ResourceType>%s</ResourceType><Content-Length>%d</Content-Length><AccessTier>%s</AccessTier>
+        <AccessTierInferred>%b</AccessTierInferred>%s</Properties></Blob>
+        """
+        .formatted(
+            key,
+            blob.modified,
+            blob.tag,
+            type,
+            blob.bytes.length,
+            blob.tier,
+            !blob.tier.equals("Archive"),
+            deleted ? days : "");
   }
 
   private Told blob(Asked request, String key) {
@@ -277,6 +338,8 @@ final class FakeAzure implements AutoCloseable {
     } else if (request.method.equals("DELETE")) {
       blobs.remove(key);
       return Told.of(202, "");
+    } else if (request.method.equals("GET") && blob.tier.equals("Archive")) {
+      return error(409, "BlobArchived");
     }
     int from = Integer.parseInt("0" + request.header("Range").replaceAll("\\D", ""));
     return blob.describe(
@@ -304,8 +367,10 @@ final class FakeAzure implements AutoCloseable {
       }
       blob.bytes = all.toByteArray();
     }
+    blob.tier = tier;
     blob.tag = "0x8D" + ++tags;
     blobs.put(key, blob);
+    history.computeIfAbsent(key, any -> new ArrayList<>()).add(blob);
     staged.clear();
     return blob.describe(Told.of(201, ""));
   }

@@ -82,19 +82,12 @@ final class ComputeApi implements AutoCloseable {
     return credentials.ofMachine(TokenRequests.within(http, search.left()), path, remedy);
   }
 
-  /**
-   * All pages of a list; {@code path} ends in a query. Without the request for a partial list, one
-   * zone that fails anywhere would fail all of it.
-   */
+  /** All pages of a list; {@code path} ends in a query. */
   <T extends Listing> List<T> pages(PeerSearch search, String method, String path, Class<T> type)
       throws E2dException {
     List<T> pages = new ArrayList<>();
     for (String next = ""; ; ) {
-      T page =
-          read(
-              search,
-              send(search, method, path + "&returnPartialSuccess=true" + next, search.left()),
-              type);
+      T page = read(search, page(search, method, path + next), type);
       if (page.kind() == null) {
         throw search.failure(ErrorCode.UNREACHABLE, "sent an invalid list");
       }
@@ -110,6 +103,16 @@ final class ComputeApi implements AutoCloseable {
       }
       next = "&pageToken=" + HttpApi.encoded(page.nextPageToken());
     }
+  }
+
+  /**
+   * Asks for a partial list, because one zone that fails anywhere could otherwise fail all of it.
+   * Google's newest description of the API lacks that parameter, so a refused request is repeated
+   * without it.
+   */
+  private Reply page(PeerSearch search, String method, String path) throws E2dException {
+    Reply reply = send(search, method, path + "&returnPartialSuccess=true", search.left());
+    return reply.status() == 400 ? send(search, method, path, search.left()) : reply;
   }
 
   /** Records that the instances of some zone are not known. */
@@ -144,6 +147,10 @@ final class ComputeApi implements AutoCloseable {
     if (machine.state() != State.GONE) {
       regions.add(region(machine.id()));
     }
+  }
+
+  static String number(String id) {
+    return ID.matcher(id).replaceFirst("$2");
   }
 
   /** Turns {@code us-east1-b/42@project} into {@code us-east1-@project}. */

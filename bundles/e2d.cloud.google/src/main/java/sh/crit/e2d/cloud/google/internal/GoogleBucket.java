@@ -20,6 +20,7 @@ import sh.crit.e2d.spi.storage.ChunkedUpload;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.HttpStore;
 import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** A folder of a bucket, by Google's JSON API. The version of an object is its generation. */
@@ -28,6 +29,7 @@ final class GoogleBucket extends HttpStore {
   private static final Gson GSON = new Gson();
   private static final int CHUNK = 8 << 20; // Google wants a multiple of 256 KiB.
   private static final int INCOMPLETE = 308;
+  private static final int PAGE_SIZE = 1000;
 
   private final String api;
   private final String objects;
@@ -91,7 +93,11 @@ final class GoogleBucket extends HttpStore {
 
   @Override
   protected List<StoredObject> search(String prefix) throws E2dException {
-    String query = objects + "?prefix=" + encoded(prefix);
+    return search(prefix, PAGE_SIZE);
+  }
+
+  private List<StoredObject> search(String prefix, int pageSize) throws E2dException {
+    String query = objects + "?prefix=" + encoded(prefix) + "&maxResults=" + pageSize;
     return pages(
         prefix,
         next -> to(query + (next.isEmpty() ? "" : "&pageToken=" + encoded(next))),
@@ -127,6 +133,45 @@ final class GoogleBucket extends HttpStore {
   @Override
   protected ChunkedUpload.Chunks begin(String key) {
     return new Resumable(key);
+  }
+
+  @Override
+  public Optional<StoreDiagnostics> diagnostics() {
+    return Optional.of(new Diagnostics());
+  }
+
+  private final class Diagnostics implements StoreDiagnostics {
+    @Override
+    public List<String> listInPages(String prefix, int pageSize) throws E2dException {
+      return search(at().folder() + prefix, pageSize).stream()
+          .flatMap(object -> at().name(object.name()).stream())
+          .toList();
+    }
+
+    @Override
+    public List<Warning> lifecycleWarnings() throws E2dException {
+      String denied = "access is denied; the credentials need storage.buckets.get";
+      return settings()
+          .orElseThrow(() -> failure(ErrorCode.STORAGE_UNUSABLE, "", denied))
+          .warnings(at().key(newest()));
+    }
+
+    @Override
+    public Optional<Billing> billing() throws E2dException {
+      return Optional.of(
+          settings()
+              .map(found -> found.billing(at().folder() + newest()))
+              .orElse(GoogleBucketSettings.DEFAULT_BILLING));
+    }
+
+    /** Empty if access is denied, as it is with only roles/storage.objectUser. */
+    private Optional<GoogleBucketSettings> settings() throws E2dException {
+      Reply reply = http().call(to("/b/" + at().bucket()).build());
+      return reply.status() == 403
+          ? Optional.empty()
+          : Optional.of(
+              answered("", reply, body -> GSON.fromJson(body, GoogleBucketSettings.class)));
+    }
   }
 
   /**

@@ -35,12 +35,8 @@ record GoogleInstance(
 
   record Nic(String networkIP, String ipv6Address) {}
 
-  /**
-   * Adds the internal address of its first interface, or leaves it out.
-   *
-   * @param deleting whether its group deletes it
-   */
-  void addTo(PeerSearch search, boolean deleting) throws E2dException {
+  /** Adds the internal address of its first interface, or leaves it out. */
+  void addTo(PeerSearch search) throws E2dException {
     Optional<String> address =
         Stream.ofNullable(networkInterfaces)
             .flatMap(List::stream)
@@ -59,7 +55,7 @@ record GoogleInstance(
         known ? MachineCensus.id(place.group(1), place.group(2) + "/" + id) : "",
         address,
         known ? place.group(2) : null,
-        deleting ? State.TERMINATING : state());
+        state());
   }
 
   boolean isOff() {

@@ -31,6 +31,11 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
   private static final Pattern INSTANCE =
       Pattern.compile("projects/[\\w.:-]+/zones/([\\w-]+)/instances/([\\w-]+)$");
 
+  /** A list takes one request for each instance, and a project has 1,500 of those a minute. */
+  private static final Duration WAITING_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration LIST_LIFE = Duration.ofSeconds(4);
+
   private final ComputeApi api;
   private final MachineCensus census;
 
@@ -58,7 +63,7 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
 
   GoogleInstanceGroup(Map<String, String> environment, LongSupplier nanos) {
     api = new ComputeApi(environment);
-    census = new MachineCensus(Duration.ZERO, nanos, this::listWithActions, api::denies);
+    census = new MachineCensus(LIST_LIFE, nanos, this::list, api::denies);
   }
 
   @Deactivate
@@ -68,16 +73,27 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
 
   @Override
   public Answer discover(Query query) throws E2dException {
-    PeerSearch search = ComputeApi.search(query);
-    list(search, "projects/" + group(search), Set.of());
-    return search.complete();
+    return census.discover(ComputeApi.search(query));
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return WAITING_INTERVAL;
   }
 
   @Override
   public Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
-    List<CloudMachine> machines = census.machines(ComputeApi.search(query), ids);
+    PeerSearch search = ComputeApi.search(query);
+    List<CloudMachine> machines = census.machines(search, ids);
     machines.forEach(api::noteRegion);
-    return Optional.of(machines);
+    Set<String> deleting = api.deleting(search, "projects/" + group(search));
+    return Optional.of(machines.stream().map(machine -> withAction(machine, deleting)).toList());
+  }
+
+  private static CloudMachine withAction(CloudMachine machine, Set<String> deleting) {
+    return machine.state() != State.GONE && deleting.contains(ComputeApi.number(machine.id()))
+        ? new CloudMachine(machine.id(), machine.host(), machine.zone(), State.TERMINATING)
+        : machine;
   }
 
   @Override
@@ -90,13 +106,8 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     return api.notice(ComputeApi.search(query));
   }
 
-  private void listWithActions(PeerSearch search) throws E2dException {
-    String group = "projects/" + group(search);
-    list(search, group, api.deleting(search, group));
-  }
-
-  private void list(PeerSearch search, String group, Set<String> deleting) throws E2dException {
-    String path = group + "/listInstances?maxResults=500";
+  private void list(PeerSearch search) throws E2dException {
+    String path = "projects/" + group(search) + "/listInstances?maxResults=500";
     Set<String> failed = new HashSet<>();
     for (Members page : api.pages(search, "POST", path, Members.class)) {
       for (Map<String, Object> member : page.items()) {
@@ -106,7 +117,7 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
         }
         if (!failed.contains(link.group(1))) {
           try {
-            add(search, link.group(), link.group(2), deleting);
+            add(search, link.group(), link.group(2));
           } catch (E2dException e) {
             search.mayLack(e);
             failed.add(link.group(1));
@@ -116,11 +127,10 @@ public final class GoogleInstanceGroup implements DiscoveryProvider {
     }
   }
 
-  private void add(PeerSearch search, String path, String name, Set<String> deleting)
-      throws E2dException {
+  private void add(PeerSearch search, String path, String name) throws E2dException {
     Optional<GoogleInstance> instance = api.instance(search, path);
     if (instance.isPresent()) {
-      instance.get().addTo(search, deleting.contains(String.valueOf(instance.get().id())));
+      instance.get().addTo(search);
     } else {
       search.leaveOut("instance " + name, "it does not exist");
     }

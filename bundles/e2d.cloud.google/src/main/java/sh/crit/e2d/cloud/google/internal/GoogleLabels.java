@@ -107,7 +107,7 @@ public final class GoogleLabels implements DiscoveryProvider {
         for (GoogleInstance each : zone.getValue().instances()) {
           if (each.labels() != null
               && each.labels().entrySet().containsAll(search.matches().entrySet())) {
-            each.addTo(search, false);
+            each.addTo(search);
           }
         }
       }

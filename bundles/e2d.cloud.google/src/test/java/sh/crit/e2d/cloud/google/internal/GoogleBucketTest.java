@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -18,12 +19,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.contracts.storage.StoreContract;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
@@ -202,6 +205,61 @@ class GoogleBucketTest extends StoreContract {
         (request, usual) -> request.path.endsWith("/o") ? Told.of(200, body) : usual.get();
     try (Store store = open()) {
       assertFails(ErrorCode.UNREACHABLE, "gs://bucket/", () -> store.list(""));
+    }
+  }
+
+  @Test
+  void aPageThatIsRepeatedWithNewTokensFails() throws Exception {
+    String page =
+        "{kind: 'storage#objects', items: [{name: a, size: 1, generation: 1, timeCreated: '2020-01-01T00:00:00Z'}], nextPageToken: t";
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("/o")
+                ? Told.of(200, page + cloud.api.asked.size() + "}")
+                : usual.get();
+    try (Store store = open()) {
+      assertFails(ErrorCode.UNREACHABLE, "repeat", () -> store.list(""));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "softDeletePolicy: {retentionDurationSeconds: '864000'} | age: 1, matchesPrefix: [logs] | 10 | []",
+        "storageClass: COLDLINE | age: 1, matchesSuffix: [tmp] | 90 | []",
+        "storageClass: STANDARD | age: 1 | 0 | even the newest",
+        "versioning: {enabled: true} | daysSinceNoncurrentTime: 30 | 30 | []",
+        "versioning: {enabled: true} | numNewerVersions: 2 | 0 | for ever"
+      })
+  void theCheckReadsTheSettingsOfTheBucket(String setting, String deletion, int days, String words)
+      throws Exception {
+    String bucket =
+        "{%s, lifecycle: {rule: [{action: {type: Delete}, condition: {%s}}]}}"
+            .formatted(setting, deletion);
+    cloud.api.fault =
+        (request, usual) -> request.path.endsWith("/b/bucket") ? Told.of(200, bucket) : usual.get();
+    try (Store store = open()) {
+      StoreDiagnostics diagnostics = store.diagnostics().orElseThrow();
+      assertEquals(Duration.ofDays(days), diagnostics.billing().orElseThrow().time());
+      assertTrue(diagnostics.lifecycleWarnings().toString().contains(words));
+    }
+  }
+
+  @Test
+  void theCheckAssumesSoftDeleteIfItMayOnlyUseObjects() throws Exception {
+    write(new byte[1], Condition.NONE);
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("/b/bucket")
+                ? FakeGoogleCloud.error(403, "forbidden")
+                : usual.get();
+    try (Store store = open()) {
+      StoreDiagnostics diagnostics = store.diagnostics().orElseThrow();
+      assertEquals(List.of("a"), diagnostics.listInPages("", 2));
+      assertEquals(Duration.ofDays(7), diagnostics.billing().orElseThrow().time());
+      assertFails(
+          ErrorCode.STORAGE_UNUSABLE, "storage.buckets.get", diagnostics::lifecycleWarnings);
     }
   }
 }

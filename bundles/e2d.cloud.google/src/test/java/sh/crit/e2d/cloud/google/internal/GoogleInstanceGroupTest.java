@@ -180,4 +180,15 @@ class GoogleInstanceGroupTest extends DiscoveryContract {
     cloud.instances.get(1).put("status", "STAGING");
     assertEquals(Optional.of(State.STARTING), provider.state(query(), id));
   }
+
+  @Test
+  void listsWithoutTheParameterForPartialResultsIfThatIsRefused() throws Exception {
+    providerOf(List.of("10.0.0.1"));
+    cloud.api.fault =
+        (request, usual) ->
+            request.query.containsKey("returnPartialSuccess")
+                ? FakeGoogleCloud.error(400, "invalid")
+                : usual.get();
+    assertEquals(at("10.0.0.1"), find(Map.of()).peers());
+  }
 }

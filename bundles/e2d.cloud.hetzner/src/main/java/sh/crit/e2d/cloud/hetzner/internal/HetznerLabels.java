@@ -39,6 +39,7 @@ public final class HetznerLabels implements DiscoveryProvider {
   private static final String USUAL = "https://api.hetzner.cloud/v1";
   private static final String OPERATION = "discovery.hetzner";
   private static final Gson GSON = new Gson();
+  private static final int PER_PAGE = 50;
 
   /** In any other status, such as migrating or unknown, a server may run with its data. */
   private static final Set<String> OFF = Set.of("off", "deleting");
@@ -46,7 +47,10 @@ public final class HetznerLabels implements DiscoveryProvider {
   /** A project gets one more request each second, which it shares with its other programs. */
   private static final Duration REST = Duration.ofSeconds(30);
 
-  /** Of those 3,600 requests an hour, a node that waits then takes 240. */
+  /** Of those 3,600 requests an hour, a waiting node then takes 150 for lists. */
+  private static final Duration WAITING_INTERVAL = Duration.ofSeconds(24);
+
+  private static final Duration LOOKUP_INTERVAL = Duration.ofMinutes(3);
   private static final Duration LIST_LIFE = Duration.ofSeconds(15);
 
   private final HttpApi http = new HttpApi(OPERATION);
@@ -63,6 +67,15 @@ public final class HetznerLabels implements DiscoveryProvider {
     Page {
       servers = List.copyOf(servers);
       Objects.requireNonNull(meta.pagination());
+    }
+
+    /** The total is optional. Without it, a full page may have lost its link to the next one. */
+    Integer next(int number) {
+      Pagination at = meta.pagination();
+      if (at.next() == null && at.total() == null && servers.size() >= PER_PAGE) {
+        return number + 1;
+      }
+      return at.next();
     }
   }
 
@@ -92,7 +105,11 @@ public final class HetznerLabels implements DiscoveryProvider {
     this.nanos = nanos;
     this.census =
         new MachineCensus(
-            LIST_LIFE, nanos, this::list, (search, scope, key) -> denies(search, key));
+            LIST_LIFE,
+            LOOKUP_INTERVAL,
+            nanos,
+            this::list,
+            (search, scope, key) -> denies(search, key));
     this.restsUntil = nanos.getAsLong();
   }
 
@@ -103,9 +120,12 @@ public final class HetznerLabels implements DiscoveryProvider {
 
   @Override
   public Answer discover(Query query) throws E2dException {
-    PeerSearch search = search(query);
-    list(search);
-    return search.complete();
+    return census.discover(search(query));
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return WAITING_INTERVAL;
   }
 
   @Override
@@ -164,20 +184,22 @@ public final class HetznerLabels implements DiscoveryProvider {
       all.addAll(page.servers());
       Pagination at = page.meta().pagination();
       totals.add(at.total());
-      boolean fits =
-          at.next() == null ? at.total() == null || at.total() == all.size() : at.next() > number;
-      if (totals.size() > 1 || !fits) {
+      Integer next = page.next(number);
+      boolean hasAll = at.total() == null || at.total() == all.size();
+      boolean fits = next == null ? hasAll : next == number + 1;
+      boolean repeats = all.stream().map(HetznerServer::id).distinct().count() < all.size();
+      if (totals.size() > 1 || !fits || repeats) {
         throw search.failure(ErrorCode.UNREACHABLE, "changed its list while it was read");
       }
-      number = at.next();
+      number = next;
     }
     return all;
   }
 
   private Page page(String selector, int number, PeerSearch search) throws E2dException {
     String path =
-        "/servers?per_page=50&sort=id:asc&page=%s&label_selector=%s"
-            .formatted(number, HttpApi.encoded(selector));
+        "/servers?per_page=%s&sort=id:asc&page=%s&label_selector=%s"
+            .formatted(PER_PAGE, number, HttpApi.encoded(selector));
     return read(search, get(search, path), Page.class);
   }
 

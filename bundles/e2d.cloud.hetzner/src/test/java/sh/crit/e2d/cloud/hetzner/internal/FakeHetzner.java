@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,11 +20,24 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** The servers of one project, as the API serves them: by token, by label, in pages of 50. */
+/**
+ * The servers of one project, as the API serves them: by token, by label, in pages of 50, and
+ * within the project's rate limit. Tokens have no scopes, and every token may read.
+ */
 final class FakeHetzner implements AutoCloseable {
   static final String TOKEN = "jEheVytlAoFl7F8MqUQ7jAo2hOXASztX";
+
+  static final int HOURLY_LIMIT = 3_600;
+
+  static {
+    // Otherwise each small answer waits 40 ms for an acknowledgement.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -37,8 +52,19 @@ final class FakeHetzner implements AutoCloseable {
   volatile String notFound =
       "{\"error\":{\"code\":\"not_found\",\"message\":\"server not found\"}}";
 
+  /** Changes the pagination of each page. */
+  volatile Consumer<Map<String, Object>> paging = pagination -> {};
+
   /** Done before each answer. */
   volatile Runnable before = () -> {};
+
+  /** The clock of the rate limit. */
+  volatile LongSupplier nanos = System::nanoTime;
+
+  /** The second at which the project has all its requests again. It regains one each second. */
+  private long recovered = Long.MIN_VALUE;
+
+  private int created;
 
   FakeHetzner() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -53,16 +79,25 @@ final class FakeHetzner implements AutoCloseable {
 
   /** A running server with both kinds of addresses, whose description may be changed. */
   Map<String, Object> add(String address, String label) {
-    int id = 4711 + servers.size();
+    int id = 4711 + created++;
     Map<String, Object> made = new LinkedHashMap<>();
     made.put("id", id);
-    made.put("location", Map.of("name", "fsn1"));
+    made.put("location", Map.of("name", "fsn1", "network_zone", "eu-central"));
     made.put("name", "etcd-" + servers.size());
     made.put("status", "running");
     made.put("labels", Map.of(label.split("=", -1)[0], label.split("=", -1)[1]));
     String ip = "203.0.113." + (servers.size() % 250 + 1);
     made.put(
-        "public_net", Map.of("ipv4", Map.of("ip", ip, "blocked", false), "firewalls", List.of()));
+        "public_net",
+        Map.of(
+            "ipv4",
+            Map.of("ip", ip, "blocked", false),
+            "ipv6",
+            Map.of("ip", "2001:db8:" + id + "::/64", "blocked", false),
+            "floating_ips",
+            List.of(),
+            "firewalls",
+            List.of()));
     made.put("private_net", List.of(net(4321, address)));
     servers.add(made);
     return made;
@@ -71,6 +106,20 @@ final class FakeHetzner implements AutoCloseable {
   static Map<String, Object> net(long network, String ip) {
     return Map.of(
         "network", network, "ip", ip, "alias_ips", List.of(), "mac_address", "86:00:ff:2a:7d:e1");
+  }
+
+  /** Counts a request unless it exceeds the limit, and sets the headers that report the limit. */
+  synchronized boolean admit(Headers reply) {
+    long now = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
+    recovered = Math.max(recovered, now);
+    boolean admitted = recovered - now < HOURLY_LIMIT;
+    if (admitted) {
+      recovered++;
+    }
+    reply.set("RateLimit-Limit", "" + HOURLY_LIMIT);
+    reply.set("RateLimit-Remaining", "" + (HOURLY_LIMIT - (recovered - now)));
+    reply.set("RateLimit-Reset", "" + (Instant.now().getEpochSecond() + recovered - now));
+    return admitted;
   }
 
   private void servers(HttpExchange exchange) throws IOException {
@@ -82,8 +131,12 @@ final class FakeHetzner implements AutoCloseable {
           exchange,
           401,
           "{\"error\":{\"code\":\"unauthorized\",\"message\":\"unable to authenticate\"}}");
+    } else if (!admit(exchange.getResponseHeaders())) {
+      answer(
+          exchange,
+          429,
+          "{\"error\":{\"code\":\"rate_limit_exceeded\",\"message\":\"limit reached\"}}");
     } else if (status != 200 || !body.isEmpty()) {
-      exchange.getResponseHeaders().add("RateLimit-Reset", "1700000000");
       answer(exchange, status, body);
     } else if (exchange.getRequestURI().getQuery() == null) {
       String path = exchange.getRequestURI().getPath();
@@ -99,7 +152,7 @@ final class FakeHetzner implements AutoCloseable {
   }
 
   private Map<String, Object> page(Map<String, String> wanted) {
-    int size = Integer.parseInt(wanted.getOrDefault("per_page", "25"));
+    int size = Math.min(50, Integer.parseInt(wanted.getOrDefault("per_page", "25")));
     int number = Integer.parseInt(wanted.getOrDefault("page", "1"));
     String[] label = wanted.get("label_selector").split("=", -1);
     List<Map<String, Object>> found =
@@ -114,6 +167,7 @@ final class FakeHetzner implements AutoCloseable {
     pagination.put("next_page", number >= last ? null : number + 1);
     pagination.put("last_page", last);
     pagination.put("total_entries", found.size());
+    paging.accept(pagination);
     int from = Math.min((number - 1) * size, found.size());
     int to = Math.min(number * size, found.size());
     return Map.of("servers", found.subList(from, to), "meta", Map.of("pagination", pagination));

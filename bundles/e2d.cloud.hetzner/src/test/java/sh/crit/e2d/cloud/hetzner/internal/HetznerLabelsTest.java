@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.Headers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -145,9 +146,11 @@ class HetznerLabelsTest extends DiscoveryContract {
   @Test
   void restsAfterTheRateLimitWasReached() throws Exception {
     DiscoveryProvider provider = providerOf(List.of("10.0.0.1"));
-    cloud.status = 429;
+    cloud.nanos = now::get;
+    for (int i = 0; i < FakeHetzner.HOURLY_LIMIT; i++) {
+      assertTrue(cloud.admit(new Headers()));
+    }
     refusal(provider);
-    cloud.status = 200;
 
     assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal(provider).code());
     assertEquals(1, cloud.asked.size());
@@ -301,5 +304,25 @@ class HetznerLabelsTest extends DiscoveryContract {
     assertEquals(Optional.empty(), provider.state(query(), id));
     cloud.notFound = "<html>";
     assertThrows(E2dException.class, () -> provider.state(query(), id));
+  }
+
+  @Test
+  void aListThatIsCutShortIsNeverComplete() throws Exception {
+    for (int i = 0; i < 120; i++) {
+      cloud.add("10.2.0." + (i + 1), "etcd=prod");
+    }
+    cloud.paging = pagination -> pagination.remove("next_page");
+    refusal(racing());
+    cloud.paging = Map::clear;
+    assertEquals(120, ask().peers().size());
+    cloud.paging =
+        pagination -> {
+          pagination.remove("total_entries");
+          pagination.replace("next_page", 2, 3);
+        };
+    refusal(racing());
+    cloud.paging = pagination -> {};
+    cloud.servers.set(50, cloud.servers.get(49));
+    refusal(racing());
   }
 }

@@ -62,6 +62,7 @@ final class KubernetesApi implements AutoCloseable {
 
   record Metadata(
       String name,
+      String namespace,
       String uid,
       long generation,
       Map<String, String> labels,
@@ -71,7 +72,20 @@ final class KubernetesApi implements AutoCloseable {
     }
   }
 
-  record PodSpec(String hostname, String subdomain) {}
+  record PodSpec(String hostname, String subdomain, String nodeName, List<PodVolume> volumes) {
+    PodSpec {
+      volumes = Objects.requireNonNullElse(volumes, List.of());
+    }
+  }
+
+  record PodVolume(String name, Map<String, String> persistentVolumeClaim) {
+    /** Empty for a volume of another kind. */
+    String claimName() {
+      return persistentVolumeClaim == null
+          ? ""
+          : persistentVolumeClaim.getOrDefault("claimName", "");
+    }
+  }
 
   record PodStatus(
       String phase,
@@ -84,7 +98,13 @@ final class KubernetesApi implements AutoCloseable {
     }
 
     boolean isReady() {
-      return conditions.contains(new PodCondition("Ready", "True"));
+      return condition("Ready", "True").isPresent();
+    }
+
+    Optional<PodCondition> condition(String type, String status) {
+      return conditions.stream()
+          .filter(c -> type.equals(c.type()) && status.equals(c.status()))
+          .findFirst();
     }
 
     boolean isRunning() {
@@ -96,7 +116,7 @@ final class KubernetesApi implements AutoCloseable {
 
   record ContainerStatus(Map<String, Object> state) {}
 
-  record PodCondition(String type, String status) {}
+  record PodCondition(String type, String status, String message, String lastTransitionTime) {}
 
   /** The rights are those that the caller needs, for the message of a denial. */
   KubernetesApi(Map<String, String> environment, Path account, String rights) {

@@ -1,6 +1,7 @@
 package sh.crit.e2d.cloud.kubernetes.internal;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,17 +12,20 @@ import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.PodSet;
 import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Metadata;
+import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Pod;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
+import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.pods.Orchestrator;
 
 /** The StatefulSet that the match {@code statefulSet} names, and the eviction of its pods. */
 @Component
-public final class StatefulSets implements Orchestrator {
+public final class StatefulSets implements Orchestrator, WarningSource {
   private static final String MATCH = "statefulSet";
   private static final String RIGHTS = "list pods, get the StatefulSet and create pods/eviction";
 
   private final KubernetesApi api;
+  private volatile List<String> warnings = List.of();
 
   record StatefulSet(Metadata metadata, SetSpec spec, SetStatus status) {
     StatefulSet {
@@ -66,9 +70,30 @@ public final class StatefulSets implements Orchestrator {
     api.close();
   }
 
+  /** The pods that were stuck at the last {@link #read}. */
+  @Override
+  public List<String> warnings() {
+    return warnings;
+  }
+
   @Override
   public Optional<PodSet> read(Query query) throws E2dException {
     PeerSearch search = KubernetesApi.search(query);
+    List<Pod> pods = List.of();
+    try {
+      Optional<StatefulSet> set = find(search);
+      if (set.isEmpty()) {
+        return Optional.empty();
+      }
+      pods = podsOf(set.get(), search);
+      return Optional.of(describe(set.get(), pods));
+    } finally {
+      // A failed read also ends the warnings, because advice to delete a PVC must not be stale.
+      warnings = StuckPods.warnings(pods, Instant.now());
+    }
+  }
+
+  private Optional<StatefulSet> find(PeerSearch search) throws E2dException {
     Optional<String> name = KubernetesApi.name(search, MATCH);
     if (name.isEmpty()) {
       return Optional.empty();
@@ -81,9 +106,18 @@ public final class StatefulSets implements Orchestrator {
     if (set.spec().ordinals() != null && set.spec().ordinals().start() != 0) {
       throw search.wrong(MATCH, "the pods of " + name.get() + " must be numbered from 0");
     }
-    List<PodSet.Pod> pods =
-        api.pods(KubernetesApi.selector(set.spec().selector().matchLabels()), search).stream()
-            .filter(pod -> pod.metadata().name().matches(name.get() + "-[0-9]+"))
+    return Optional.of(set);
+  }
+
+  private List<Pod> podsOf(StatefulSet set, PeerSearch search) throws E2dException {
+    return api.pods(KubernetesApi.selector(set.spec().selector().matchLabels()), search).stream()
+        .filter(pod -> pod.metadata().name().matches(set.metadata().name() + "-[0-9]+"))
+        .toList();
+  }
+
+  private static PodSet describe(StatefulSet set, List<Pod> pods) {
+    List<PodSet.Pod> described =
+        pods.stream()
             .map(
                 pod ->
                     new PodSet.Pod(
@@ -94,7 +128,7 @@ public final class StatefulSets implements Orchestrator {
                         pod.status().isReady(),
                         pod.metadata().deletionTimestamp() != null))
             .toList();
-    return Optional.of(new PodSet(name.get(), set.spec().replicas(), pods));
+    return new PodSet(set.metadata().name(), set.spec().replicas(), described);
   }
 
   /**

@@ -164,6 +164,9 @@ public final class NovaMetadata implements DiscoveryProvider {
         }
         marker = more ? server.id() : null;
       }
+      if (more && marker == null) {
+        search.mayLack(search.failure(ErrorCode.UNREACHABLE, "sent an incomplete list of servers"));
+      }
     }
   }
 

@@ -15,10 +15,12 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -31,6 +33,7 @@ import sh.crit.e2d.spi.storage.ChunkedUpload;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.HttpStore;
 import sh.crit.e2d.spi.storage.ObjectUrl;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
@@ -53,6 +56,7 @@ final class SwiftStore extends HttpStore {
 
   private static final Gson GSON = new Gson();
   private static final Duration BRIEF = Duration.ofSeconds(10);
+  private static final int PAGE_SIZE = 2000;
 
   private final Keystone keystone;
   private final SwiftStorage.Limits limits;
@@ -136,12 +140,27 @@ final class SwiftStore extends HttpStore {
     return etag.replace("\"", "");
   }
 
-  /** Only an empty page is the last one: a server may send fewer than it is asked for. */
+  @Override
+  public Optional<StoreDiagnostics> diagnostics() {
+    return Optional.of(new SwiftDiagnostics(this));
+  }
+
   @Override
   protected List<StoredObject> search(String prefix) throws E2dException {
+    return search(prefix, PAGE_SIZE);
+  }
+
+  /** Only an empty page is the last one: a server may send fewer than it is asked for. */
+  List<StoredObject> search(String prefix, int pageSize) throws E2dException {
     List<StoredObject> all = new ArrayList<>();
+    Set<String> markers = new HashSet<>();
     String query =
-        "/" + at().bucket() + "?format=json&limit=2000&prefix=" + HttpApi.encoded(prefix);
+        "/"
+            + at().bucket()
+            + "?format=json&limit="
+            + pageSize
+            + "&prefix="
+            + HttpApi.encoded(prefix);
     for (String marker = ""; ; marker = all.get(all.size() - 1).name()) {
       String path = query + "&marker=" + HttpApi.encoded(marker);
       Reply reply = send(prefix, path, http()::call, HttpRequest.Builder::GET);
@@ -150,7 +169,7 @@ final class SwiftStore extends HttpStore {
       if (page.isEmpty()) {
         return all;
       }
-      if (page.get(page.size() - 1).object().name().equals(marker)) {
+      if (!markers.add(page.get(page.size() - 1).object().name())) {
         throw error(ErrorCode.UNREACHABLE, prefix, "the server repeats a page of its list");
       }
       for (ListEntry each : page) {

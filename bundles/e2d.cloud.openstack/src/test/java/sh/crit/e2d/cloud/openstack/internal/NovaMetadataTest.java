@@ -187,4 +187,14 @@ class NovaMetadataTest extends DiscoveryContract {
     cloud.api.fault = (request, usual) -> Told.of(404, "<html>");
     assertThrows(E2dException.class, () -> provider.state(query(), id));
   }
+
+  @Test
+  void anEmptyPageWithALinkIsNotTheLast() {
+    cloud.api.fault =
+        (request, usual) ->
+            request.path.endsWith("/servers/detail")
+                ? Told.of(200, "{servers: [], servers_links: [{rel: next}]}")
+                : usual.get();
+    assertRefused(PROD, ErrorCode.UNREACHABLE, "incomplete list");
+  }
 }

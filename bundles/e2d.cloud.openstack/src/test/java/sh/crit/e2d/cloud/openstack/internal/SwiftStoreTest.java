@@ -21,6 +21,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 import sh.crit.e2d.testkit.cloud.FakeOpenStack;
@@ -295,5 +296,29 @@ class SwiftStoreTest {
     refuseWrites(401, "AccessDenied");
 
     assertFails(ErrorCode.STORAGE_UNUSABLE, "may lack a role", () -> put("a", 1));
+  }
+
+  @Test
+  void aListingThatStartsOverFails() throws Exception {
+    for (int i = 1; i <= 7; i++) {
+      put("a" + i, 1);
+    }
+    assertEquals(7, store.diagnostics().orElseThrow().listInPages("a", 2).size());
+    cloud.api.fault =
+        (request, usual) -> {
+          request.query.computeIfPresent(
+              "marker", (key, marker) -> marker.endsWith("6") ? "" : marker);
+          return usual.get();
+        };
+    assertFails(ErrorCode.UNREACHABLE, "repeats a page", () -> store.list(""));
+  }
+
+  @Test
+  void theCheckFindsConditionsThatTheServerDoesNotEnforce() throws Exception {
+    put("a", 1);
+    StoreDiagnostics diagnostics = store.diagnostics().orElseThrow();
+    assertEquals(List.of("If-Match"), diagnostics.tryFalseConditions("a"));
+    cloud.swift.ceph = true;
+    assertEquals(List.of("If-None-Match", "If-Match"), diagnostics.tryFalseConditions("a"));
   }
 }

@@ -26,6 +26,7 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.config.internal.values.DiscoveredAddress;
 
 /**
  * Checks that certificate files are usable, and that those for TLS belong together. With some
@@ -64,6 +65,18 @@ public final class CertificateCheck {
     read(Keys.PLUGINS_SIGNERS, loaded.configuration().get(Keys.PLUGINS_SIGNERS));
     files.caKey().ifPresent(this::backups);
     loaded.configuration().get(Keys.S3_CA_CERT).filter(Files::isRegularFile).ifPresent(this::store);
+  }
+
+  /** Reports only certificates that lack the advertised address and that the node cannot renew. */
+  public void checkNames() {
+    boolean issued = loaded.configuration().certificates().issued();
+    for (Key<Optional<Path>> key : List.of(Keys.SERVER_CERT, Keys.PEER_CERT)) {
+      Optional<Path> file = loaded.configuration().get(key).filter(Files::exists);
+      read(key, file).stream()
+          .findFirst()
+          .filter(leaf -> !issued || !IssuedPair.renewable(leaf))
+          .ifPresent(leaf -> names(key, file.orElseThrow(), leaf));
+    }
   }
 
   /** A store that cannot be used must not keep a cluster from starting. */
@@ -168,7 +181,7 @@ public final class CertificateCheck {
     Network network = configuration.network();
     String host = (peer ? network.peer() : network.client()).advertised().host();
     CertificateNames names = CertificateNames.of(certificate);
-    if (names.cover(host)) {
+    if (names.cover(host) || mayCoverDiscovered(names, host)) {
       return;
     }
     String message =
@@ -191,6 +204,14 @@ public final class CertificateCheck {
     } else {
       unlessEtcdRuns(certKey, message);
     }
+  }
+
+  /** A static list is known at the start, but other types of discovery may replace the guess. */
+  private boolean mayCoverDiscovered(CertificateNames names, String host) {
+    Configuration configuration = loaded.configuration();
+    return host.equals(configuration.host())
+        && !configuration.get(Keys.DISCOVERY_TYPE).equals("static")
+        && new DiscoveredAddress(loaded).alternatives().stream().anyMatch(names::cover);
   }
 
   private void usage(Key<?> certKey, Path file, X509Certificate certificate) {

@@ -13,6 +13,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Key.Effect;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.values.Address;
 import sh.crit.e2d.config.internal.values.GoDuration;
 
 /**
@@ -83,6 +84,20 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
           key -> values.put(key, withHost(running.get(key), running.host(), fresh.host())));
     }
     return new LiveUpdate(new Configuration(values), waiting);
+  }
+
+  /** Replaces a detected address. A listener that is bound to a single address keeps it. */
+  public static Configuration readdressed(Configuration running, String host) {
+    Map<Key<?>, Object> values = new HashMap<>(running.values());
+    values.put(Keys.HOST, host);
+    for (Key<Listener> key : LISTENERS) {
+      Listener old = running.get(key);
+      if (Address.isUnspecified(old.bindHost())) {
+        String bind = host.contains(":") ? "::" : old.bindHost();
+        values.put(key, new Listener(bind, new HostPort(host, old.port()), old.tls()));
+      }
+    }
+    return new Configuration(values);
   }
 
   /** Besides the keys that always need a restart, some need one together with other changes. */

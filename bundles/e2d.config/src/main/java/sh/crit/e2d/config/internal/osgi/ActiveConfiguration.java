@@ -101,6 +101,13 @@ final class ActiveConfiguration {
     loader = fresh;
   }
 
+  /** Changes only the detected address, so it also works while the file is invalid or missing. */
+  void readdress(String host) throws IOException {
+    Configuration changed = LiveUpdate.readdressed(inForce, host);
+    publish(changed);
+    inForce = changed;
+  }
+
   /** Any thread. */
   Optional<Configuration> inForce() {
     return Optional.ofNullable(inForce);

@@ -43,6 +43,7 @@ import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.values.CompanionDefaults;
+import sh.crit.e2d.spi.discovery.NodeAddress;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
@@ -76,6 +77,8 @@ public final class ConfigurationPublisher
   private final ActiveConfiguration active;
   private final Optional<ConfigFilePoller> watch;
   private final AddressMonitor address = new AddressMonitor(this::readdress);
+  private final AddressFollower follower = new AddressFollower(this::inForce, this::advertise);
+  private final ServiceRegistration<NodeAddress> nodeAddress;
   private final Poller poller;
   private final BundleContext context;
   private final BundleListener bundles = this::changed;
@@ -106,6 +109,8 @@ public final class ConfigurationPublisher
         source instanceof ConfigurationSource.File file
             ? Optional.of(new ConfigFilePoller(file.path(), this::reload))
             : Optional.empty();
+    // Registered first, because the published configuration starts discovery.
+    this.nodeAddress = context.registerService(NodeAddress.class, follower, null);
     reload();
     context.addBundleListener(bundles);
     context.addBundleListener(plugins);
@@ -132,6 +137,37 @@ public final class ConfigurationPublisher
   private synchronized void readdress() {
     active.use(loader());
     recheck();
+  }
+
+  /**
+   * Empty while another dataDir is pending, because a reload reads the saved address from there.
+   */
+  private synchronized Optional<LoadResult.Loaded> inForce() {
+    return active
+        .inForce()
+        .flatMap(
+            now ->
+                active
+                    .applied()
+                    .filter(file -> file.configuration().dataDir().equals(now.dataDir()))
+                    .map(file -> file.with(now)));
+  }
+
+  private void advertise(String host) throws IOException, InterruptedException {
+    CountDownLatch delivered;
+    synchronized (this) {
+      if (deactivated) {
+        return;
+      }
+      active.readdress(host);
+      address.follow(host);
+      readdress();
+      delivered = active.delivery();
+    }
+    // After a timeout, the node could bootstrap or join with a mix of both addresses.
+    while (!deactivated && !delivered.await(DELIVERY.toSeconds(), TimeUnit.SECONDS)) {
+      LOG.warn("a bundle is still applying the address {}", host);
+    }
   }
 
   /**
@@ -196,6 +232,7 @@ public final class ConfigurationPublisher
     context.removeBundleListener(bundles);
     context.removeBundleListener(plugins);
     writes.unregister();
+    nodeAddress.unregister();
     poller.close();
   }
 
@@ -207,7 +244,9 @@ public final class ConfigurationPublisher
             .flatMap(ConfigFilePoller::problem)
             .map(problem -> Stream.of(Notices.gone(source.label(), problem)))
             .orElseGet(() -> Stream.concat(address.warning().stream(), active.notices().stream()));
-    return Stream.concat(ofFile, active.directNotices()).toList();
+    return Stream.of(ofFile, active.directNotices(), follower.warnings().stream())
+        .flatMap(lines -> lines)
+        .toList();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
 
@@ -47,6 +49,37 @@ final class AddressSelector {
                     .min(BEST)
                     .map(one -> told(one, "of the private network")))
         .or(() -> candidates.stream().min(BEST).map(AddressSelector::told));
+  }
+
+  /**
+   * The addresses that discovery names and that belong to this machine alone, the best first.
+   *
+   * @param sources where the routes to the peers begin
+   */
+  static List<String> named(List<Candidate> all, Set<InetAddress> named, Set<InetAddress> sources) {
+    return all.stream()
+        .filter(each -> named.contains(each.address()))
+        .filter(each -> !each.isSingle() || staying(each, all).equals(each))
+        .filter(each -> !mayBeShared(each) || sources.contains(each.address()))
+        .sorted(BEST)
+        .map(Candidate::text)
+        .toList();
+  }
+
+  /** The addresses on the routes to the peers, the best first. */
+  static List<String> routed(List<Candidate> all, Set<InetAddress> sources) {
+    return all.stream()
+        .filter(each -> sources.contains(each.address()))
+        .map(each -> staying(each, all))
+        .sorted(BEST)
+        .map(Candidate::text)
+        .toList();
+  }
+
+  /** Load balancers and container networks give many machines the same address. VPNs do not. */
+  private static boolean mayBeShared(Candidate each) {
+    return each.isOnLoopback()
+        || (isVirtual(each) && !each.device().matches("(tailscale|zt|wg).*"));
   }
 
   /** The kernel prefers a floating or temporary address as the source to others of its network. */

@@ -23,6 +23,9 @@ public interface HostAddresses {
    */
   Optional<AdvertisedAddress> former(Optional<String> recorded);
 
+  /** The address that discovery has selected earlier, if this machine still has it. */
+  Optional<AdvertisedAddress> discovered(String recorded);
+
   /** The names that resolve within a moment, with their addresses. */
   Map<String, InetAddress> resolveSoon(List<String> names);
 

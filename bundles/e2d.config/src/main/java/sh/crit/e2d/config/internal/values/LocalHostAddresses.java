@@ -45,6 +45,8 @@ public final class LocalHostAddresses implements HostAddresses {
   private final Map<Optional<String>, Optional<AdvertisedAddress>> former =
       new ConcurrentHashMap<>();
 
+  private final Map<String, Optional<AdvertisedAddress>> discovered = new ConcurrentHashMap<>();
+
   private record Question(List<String> peers, boolean cloud) {}
 
   /**
@@ -73,6 +75,21 @@ public final class LocalHostAddresses implements HostAddresses {
   @Override
   public Optional<AdvertisedAddress> former(Optional<String> recorded) {
     return former.computeIfAbsent(recorded, LocalHostAddresses::find);
+  }
+
+  @Override
+  public Optional<AdvertisedAddress> discovered(String recorded) {
+    return discovered.computeIfAbsent(recorded, LocalHostAddresses::findDiscovered);
+  }
+
+  private static Optional<AdvertisedAddress> findDiscovered(String recorded) {
+    try {
+      return device(recorded)
+          .map(device -> new AdvertisedAddress(recorded, device.getName() + ", from discovery"));
+    } catch (SocketException e) {
+      LOG.debug("cannot list the network interfaces", e);
+      return Optional.empty();
+    }
   }
 
   private static Optional<AdvertisedAddress> find(Optional<String> recorded) {
@@ -132,8 +149,10 @@ public final class LocalHostAddresses implements HostAddresses {
 
   /** The interface that has an address, also while its cable is out. */
   private static Optional<NetworkInterface> device(String address) throws SocketException {
-    return Address.isLiteral(address)
-        ? Optional.ofNullable(NetworkInterface.getByInetAddress(lookUp(address).orElseThrow()))
+    Optional<InetAddress> literal =
+        Optional.of(address).filter(Address::isLiteral).flatMap(LocalHostAddresses::lookUp);
+    return literal.isPresent()
+        ? Optional.ofNullable(NetworkInterface.getByInetAddress(literal.get()))
         : Optional.empty();
   }
 
@@ -193,7 +212,7 @@ public final class LocalHostAddresses implements HostAddresses {
     }
   }
 
-  private Set<InetAddress> named(List<String> peers) {
+  Set<InetAddress> named(List<String> peers) {
     return Set.copyOf(resolveSoon(peers).values());
   }
 
@@ -213,7 +232,7 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   /** From which addresses packets to the peers would be sent. */
-  private Set<InetAddress> sources(List<String> peers) {
+  Set<InetAddress> sources(List<String> peers) {
     Set<InetAddress> sources = new HashSet<>();
     resolveSoon(peers).values().stream()
         .filter(address -> !address.isLoopbackAddress() && !isOwn(address))

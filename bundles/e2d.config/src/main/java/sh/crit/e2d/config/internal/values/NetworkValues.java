@@ -64,7 +64,10 @@ final class NetworkValues {
     this.detected =
         given.isPresent()
             ? Optional.empty()
-            : former(files).or(() -> Optional.of(hosts.own(peers, cloud)));
+            : DiscoveredAddress.read(files.discoveredAddress())
+                .flatMap(hosts::discovered)
+                .or(() -> former(files))
+                .or(() -> Optional.of(hosts.own(peers, cloud)));
     this.host = given.orElseGet(() -> detected.orElseThrow().address());
   }
 

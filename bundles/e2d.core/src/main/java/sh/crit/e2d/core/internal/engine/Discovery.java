@@ -16,6 +16,14 @@ public interface Discovery {
   List<HostPort> ask() throws E2dException;
 
   /**
+   * Checks this node's address before the cluster records it. A cluster may contact a new node
+   * before that node's discovery has answered.
+   *
+   * @throws E2dException if the node takes another address
+   */
+  default void confirmAddress() throws E2dException {}
+
+  /**
    * Finds out what runs at one of these addresses.
    *
    * @param peerPort of this node; discovery does not tell that of the others, which is mostly the

@@ -127,17 +127,7 @@ public final class Engine implements AutoCloseable {
       rememberData(seen);
     }
     if (isIdle() && !stopping) {
-      if (!parts.gossip().state().joined() && scheduler.nanos() - begun < DEAF_NANOS) {
-        memory = memory.listeningSince(scheduler.nanos());
-      }
-      Decision decision = decisionMaker.decide(config.spec(), seen, memory, scheduler.nanos());
-      memory = decision.memory();
-      triggers.follow(decision);
-      snapshot = Optional.of(new EngineState(decision, seen, scheduler.nanos()));
-      history.decided(scheduler.wallClock(), snapshot.orElseThrow());
-      decision
-          .step()
-          .ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
+      decide(seen);
     }
     publish(seen);
     boolean atGoal =
@@ -146,6 +136,26 @@ public final class Engine implements AutoCloseable {
     boolean majorityLost = memory.quorumLoss().sinceNanos().isPresent();
     observer.poll(config, name, atGoal, slot.hasStep(), majorityLost);
     snapshot.ifPresent(at -> observer.pollAfter(config, at));
+  }
+
+  private void decide(Observation seen) {
+    if (!parts.gossip().state().joined() && scheduler.nanos() - begun < DEAF_NANOS) {
+      memory = memory.listeningSince(scheduler.nanos());
+    }
+    Decision decision = decisionMaker.decide(config.spec(), seen, memory, scheduler.nanos());
+    memory = decision.memory();
+    Decision last = snapshot.map(EngineState::decision).orElse(decision);
+    if (observer.isDiscoveryStale() && DiscoveryPace.needsFreshAnswers(last, decision, seen)) {
+      // The decision is neither carried out nor announced. The answers start another round.
+      observer.hurryDiscovery();
+      return;
+    }
+    triggers.follow(decision);
+    snapshot = Optional.of(new EngineState(decision, seen, scheduler.nanos()));
+    history.decided(scheduler.wallClock(), snapshot.orElseThrow());
+    decision
+        .step()
+        .ifPresentOrElse(s -> carryOut(s, new CompletableFuture<>()), this::permitRestart);
   }
 
   /** If saving fails, the node decides nevertheless, and tries again after the next reading. */

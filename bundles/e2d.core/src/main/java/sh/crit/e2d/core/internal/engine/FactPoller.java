@@ -19,6 +19,7 @@ final class FactPoller<T> {
   private Fact<T> fact;
   private boolean lasting;
   private boolean asking;
+  private boolean postponed;
   private boolean again = true;
   private long generation;
   private long askedNanos;
@@ -55,7 +56,7 @@ final class FactPoller<T> {
     if (!isDue(interval)) {
       return;
     }
-    boolean awaited = again;
+    boolean awaited = again || postponed;
     long asked = generation;
     Consumer<Scheduler.Result<T>> then = result -> answer(asked, now, result, awaited);
     if (lasting) {
@@ -68,6 +69,23 @@ final class FactPoller<T> {
     askedNanos = now;
   }
 
+  /** Asks at a longer interval than usual, to stay within a rate limit. */
+  void poll(Duration usual, Duration stretched, Callable<T> question) {
+    if (!asking && !isDue(stretched)) {
+      postponed = isDue(usual);
+    }
+    poll(stretched, question);
+  }
+
+  /** Whether the value would have been replaced by now at the usual interval. */
+  boolean isStale() {
+    return postponed && fact.value().isPresent();
+  }
+
+  boolean isAsking() {
+    return asking;
+  }
+
   boolean isDue(Duration interval) {
     return !asking && (again || scheduler.nanos() - askedNanos >= interval.toNanos());
   }
@@ -75,6 +93,7 @@ final class FactPoller<T> {
   /** A fact is dated by its question, so its age is never understated. */
   private void answer(long asked, long since, Scheduler.Result<T> result, boolean awaited) {
     asking = false;
+    postponed = false;
     Fact<T> before = fact;
     if (asked == generation) {
       fact =

@@ -39,7 +39,12 @@ final class LifecycleReporter {
     }
     String id = report.own().map(CloudMachine::id).orElse("");
     boolean soon = awaited.fact().value().orElse(true) || notice == MachineNotice.TERMINATION;
-    awaited.poll(soon ? WHILE_AWAITED : OTHERWISE, () -> platform.lifecycle(id, now));
+    NodeStatus status = at.decision().status();
+    boolean copies =
+        now == Readiness.BUSY && (status == NodeStatus.LEARNER || status == NodeStatus.RESTORING);
+    awaited.poll(
+        soon ? WHILE_AWAITED : OTHERWISE,
+        () -> copies ? platform.progress(id) : platform.lifecycle(id, now));
   }
 
   private static Readiness readiness(Decision decision) {

@@ -16,7 +16,9 @@ import sh.crit.e2d.brain.PlatformReport;
  * decision thread only.
  */
 final class MachineLookups {
-  /** The interval grows with the number of machines, so a node makes 120 lookups an hour. */
+  /**
+   * The interval grows with the number of machines, so a node makes at most 120 lookups an hour.
+   */
   private static final Duration INTERVAL_PER_MACHINE = Duration.ofSeconds(30);
 
   /** Shorter than the time that the store's owner has to answer, which passes meanwhile. */
@@ -28,6 +30,7 @@ final class MachineLookups {
   private static final Duration BOOT_TIME = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
+  private final DiscoveryPace pace;
   private final Runnable onNews;
   private final Map<String, Lookup> lookups = new TreeMap<>();
   private boolean storeWasFree;
@@ -37,7 +40,8 @@ final class MachineLookups {
     Optional<State> state(String id) throws E2dException;
   }
 
-  MachineLookups(Scheduler scheduler, Runnable onNews) {
+  MachineLookups(Scheduler scheduler, DiscoveryPace pace, Runnable onNews) {
+    this.pace = pace;
     this.scheduler = scheduler;
     this.onNews = onNews;
   }
@@ -64,11 +68,16 @@ final class MachineLookups {
     lookups.clear();
   }
 
+  boolean isStale() {
+    return lookups.values().stream().anyMatch(lookup -> lookup.answers.isStale());
+  }
+
   void poll(Source source) {
     Duration interval = INTERVAL_PER_MACHINE.multipliedBy(lookups.size());
     for (Lookup lookup : lookups.values()) {
+      Duration usual = lookup.isPending() ? RETRY_INTERVAL : interval;
       lookup.answers.poll(
-          lookup.isPending() ? RETRY_INTERVAL : interval, () -> source.state(lookup.id));
+          usual, lookup.isPending() ? usual : pace.stretch(usual), () -> source.state(lookup.id));
     }
   }
 

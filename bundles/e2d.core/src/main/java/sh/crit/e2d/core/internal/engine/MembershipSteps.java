@@ -85,6 +85,7 @@ final class MembershipSteps {
   }
 
   private Member addLearner(Step.AddLearner add) throws E2dException {
+    parts.discovery().confirmAddress();
     List<Member> members = confirm(add).members();
     TlsMembers.require(parts.cluster(), add.peerUrl(), members);
     MemberNames.require(parts.questions(), add.peerUrl(), members, parts.heard());

@@ -26,8 +26,6 @@ import sh.crit.e2d.brain.Observation;
  */
 final class Observer {
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(500);
-  private static final Duration DISCOVERY_BUSY_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration DISCOVERY_IDLE_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration STORE = Duration.ofSeconds(10);
 
@@ -43,12 +41,14 @@ final class Observer {
   private final SuccessorPoller successors;
   private final OwnerPoller owner;
   private final PlatformPoller platform;
+  private final DiscoveryPace pace = new DiscoveryPace();
   private final String clientUrl;
   private final DataRefusals refusals;
   private final StoreReading storeReading = new StoreReading();
   private EtcdProcessState process;
   private boolean readsBackups;
   private boolean memberUnheard;
+  private boolean waits = true;
   private boolean ownerLives;
 
   /** Whether the last answer of the backup store was a failure. */
@@ -81,7 +81,7 @@ final class Observer {
     this.discovered = new FactPoller<>(parts.scheduler(), "discovery", this::discovered);
     this.backup = new FactPoller<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
     this.offers = new RestoreOffers(parts, onNews);
-    this.platform = new PlatformPoller(parts, config.gossip(), onNews);
+    this.platform = new PlatformPoller(parts, config.gossip(), pace, discovered, onNews);
     this.successors = new SuccessorPoller(parts, onNews);
     EtcdProcessState found = parts.process().state();
     this.process = refusals.judge(found, found.sinceNanos());
@@ -174,20 +174,37 @@ final class Observer {
     rereadAfterOwner(standing);
     platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
     List<PeerSighting> heard = parts.gossip().sightings();
-    return new Observation(
-        self,
-        new Observation.LocalEtcd(process, data.fact(), parts.vitals().vitals(), data.leaderId()),
-        state,
-        new Observation.Peers(
-            discovered.fact(),
-            process.running() ? offers.believed(heard, state, config) : heard,
-            heartbeat.heartbeats(),
-            successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
-            platform.report()),
-        cluster.fact(),
-        backup(config, state),
-        lastStep,
-        parts.scheduler().wallClock().toEpochMilli());
+    Observation seen =
+        new Observation(
+            self,
+            new Observation.LocalEtcd(
+                process, data.fact(), parts.vitals().vitals(), data.leaderId()),
+            state,
+            new Observation.Peers(
+                discovered.fact(),
+                process.running() ? offers.believed(heard, state, config) : heard,
+                heartbeat.heartbeats(),
+                successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
+                platform.report()),
+            cluster.fact(),
+            backup(config, state),
+            lastStep,
+            parts.scheduler().wallClock().toEpochMilli());
+    pace.limitTo(platform.waitingInterval());
+    if (pace.isLimited()) {
+      pace.follow(seen, parts.heard(), waits, parts.scheduler().nanos());
+    }
+    return seen;
+  }
+
+  /** Whether an answer of the cloud is older than usual because of its rate limit. */
+  boolean isDiscoveryStale() {
+    return discovered.isStale() || platform.isStale();
+  }
+
+  /** Makes the next poll replace the stale answers. */
+  void hurryDiscovery() {
+    pace.hurry();
   }
 
   /** An owner that lived until now may have stored more since the last reading. */
@@ -292,10 +309,10 @@ final class Observer {
         cluster.fact().value(), data.fact().value().filter(any -> process.running()), unheard);
     pollBackup(config, majorityLost);
     data.fact().value().ifPresent(own -> discovery.members(own.members(), config.gossip().port()));
-    discovered.poll(
-        atGoal && unheard.isEmpty() ? DISCOVERY_IDLE_INTERVAL : DISCOVERY_BUSY_INTERVAL,
-        discovery::ask);
     memberUnheard = !unheard.isEmpty();
+    waits = !atGoal || memberUnheard;
+    Duration usual = waits ? DiscoveryPace.BUSY : DiscoveryPace.IDLE;
+    discovered.poll(usual, waits ? pace.stretch(usual) : usual, discovery::ask);
   }
 
   /** Asks for the facts that this decision waits for, and tells the platform its result. */

@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.engine;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,17 @@ public interface Platform {
 
   Optional<CloudMachine.State> state(String id) throws E2dException;
 
+  /** Returns at once. See {@link DiscoveryProvider#waitingInterval}. */
+  default Duration waitingInterval() {
+    return Duration.ZERO;
+  }
+
   MachineNotice notice() throws E2dException;
 
   boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) throws E2dException;
+
+  /** Reports a node that is busy because it copies or restores data. */
+  default boolean progress(String id) throws E2dException {
+    return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
+  }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
@@ -27,8 +28,6 @@ import sh.crit.e2d.brain.Turnover;
  */
 final class PlatformPoller {
   private static final Duration NOTICE_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration BUSY_INTERVAL = Duration.ofSeconds(5);
-  private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
   /** A node that is told to stop waits so long for the platform to say why. */
   private static final Duration LAST_QUESTION = Duration.ofSeconds(3);
@@ -41,6 +40,8 @@ final class PlatformPoller {
   private final Scheduler scheduler;
   private final Optional<Platform> platform;
   private final HostPort self;
+  private final DiscoveryPace pace;
+  private final FactPoller<?> discovered;
   private final Runnable onNews;
   private final FactPoller<Optional<List<CloudMachine>>> machines;
   private final FactPoller<MachineNotice> notices;
@@ -54,19 +55,37 @@ final class PlatformPoller {
   private Optional<CompletableFuture<Boolean>> shutdown = Optional.empty();
   private long shutdownNanos;
 
-  PlatformPoller(EngineParts parts, HostPort self, Runnable onNews) {
+  /** The time of the last answer of discovery that a request for the machines has followed. */
+  private long followedNanos;
+
+  PlatformPoller(
+      EngineParts parts,
+      HostPort self,
+      DiscoveryPace pace,
+      FactPoller<?> discovered,
+      Runnable onNews) {
     this.scheduler = parts.scheduler();
     this.platform = parts.discovery().platform();
     this.self = self;
+    this.pace = pace;
+    this.discovered = discovered;
     this.onNews = onNews;
     this.machines = new FactPoller<>(scheduler, "platform", this::listed);
     this.notices = new FactPoller<>(scheduler, "notice", this::noticed);
     this.lifecycle = new LifecycleReporter(scheduler);
-    this.lookups = new MachineLookups(scheduler, onNews);
+    this.lookups = new MachineLookups(scheduler, pace, onNews);
   }
 
   private boolean tells() {
     return platform.isPresent() && machines.fact().value().filter(Optional::isEmpty).isEmpty();
+  }
+
+  Duration waitingInterval() {
+    return tells() ? platform.orElseThrow().waitingInterval() : Duration.ZERO;
+  }
+
+  boolean isStale() {
+    return tells() && (machines.isStale() || lookups.isStale());
   }
 
   /** Selects the machines to look up. Precedes a decision, which must know what is pending. */
@@ -168,13 +187,14 @@ final class PlatformPoller {
     Set<String> owners = ownerMachines(at.seen());
     refreshForNews(at.seen(), owners);
     Optional<String> ownId = own.filter(any -> shutdown.isPresent()).map(CloudMachine::id);
-    machines.poll(
-        settled || !tells() ? IDLE_INTERVAL : BUSY_INTERVAL,
+    pollMachines(
+        settled || !tells(),
         () -> {
           Set<String> ids =
               new TreeSet<>(new Placements(config.spec(), at.seen(), at.atNanos()).inDoubt());
           ownId.ifPresent(ids::add);
           ids.addAll(owners);
+          ids.addAll(recordedUnderOtherIds(at.seen()));
           return platform.get().machines(ids);
         });
     if (tells()) {
@@ -185,6 +205,35 @@ final class PlatformPoller {
       }
     }
     shutdown.filter(any -> mayStop(at)).ifPresent(done -> done.complete(goes()));
+  }
+
+  /**
+   * A provider with a rate limit is asked right after discovery, so that it can reuse that list.
+   */
+  private void pollMachines(boolean idle, Callable<Optional<List<CloudMachine>>> question) {
+    if (pace.isLimited()) {
+      if (discovered.fact().atNanos() != followedNanos) {
+        followedNanos = discovered.fact().atNanos();
+        machines.refresh();
+      } else if (discovered.isAsking()) {
+        return;
+      }
+    }
+    Duration usual = idle ? DiscoveryPace.IDLE : DiscoveryPace.BUSY;
+    machines.poll(usual, idle ? usual : pace.stretch(usual), question);
+  }
+
+  /**
+   * The machines in the store's record, if that lacks this machine's ID. New credentials can change
+   * all IDs, and this machine's old ID then shows the provider that the others are of the same
+   * account.
+   */
+  private static Set<String> recordedUnderOtherIds(Observation seen) {
+    Set<String> recorded =
+        seen.peers().signs().store().value().map(StoreStanding::machines).orElse(Set.of());
+    boolean unrecorded =
+        seen.peers().platform().own().filter(m -> !recorded.contains(m.id())).isPresent();
+    return unrecorded && seen.cluster().value().isEmpty() ? recorded : Set.of();
   }
 
   /** If the machines of the store's owner are gone, it need not be asked. */

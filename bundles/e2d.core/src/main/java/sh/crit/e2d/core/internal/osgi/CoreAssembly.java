@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Observation;
@@ -42,6 +43,7 @@ final class CoreAssembly implements AutoCloseable {
   private final String instance = UUID.randomUUID().toString();
   private final ThreadScheduler scheduler = new ThreadScheduler();
   private final ProviderDiscovery providers;
+  private final SelfDiscovery discovery;
   private final CoreServices services;
   private final boolean secured;
   private final StandbyControl standby;
@@ -71,6 +73,7 @@ final class CoreAssembly implements AutoCloseable {
             () -> engine().providersChanged(),
             this::addresses,
             services.gossip()::sightings);
+    discovery = new SelfDiscovery(providers, services.address(), this::addresses);
     selectDiscovery();
     EngineParts parts = engineParts(store, files);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
@@ -83,7 +86,7 @@ final class CoreAssembly implements AutoCloseable {
             orders,
             this::warnings,
             lost::warnings,
-            providers::askNow,
+            () -> discovery.explained(providers.askNow()),
             services.snapshots(),
             () -> services.certificates().get().map(NodeCertificates::state).orElse(List.of()),
             standby::view,
@@ -115,7 +118,7 @@ final class CoreAssembly implements AutoCloseable {
         services.cluster(),
         services.lock(),
         services.gossip(),
-        providers,
+        discovery,
         store,
         restorer,
         new StoreBackup(() -> !config.backupUrl().isEmpty(), services.snapshots()),
@@ -191,12 +194,17 @@ final class CoreAssembly implements AutoCloseable {
     return Stream.of(
             Loop.problems().stream(),
             lost.warnings().stream(),
+            discovery.warnings(),
             providers.warnings().stream(),
             pods.warnings().stream(),
             standby.view().map(StandbyView::problem).filter(line -> !line.isEmpty()).stream(),
             services.warnings().get().stream().flatMap(source -> source.warnings().stream()))
         .flatMap(each -> each)
         .toList();
+  }
+
+  List<Finding> findings(String node) {
+    return Stream.concat(discovery.findings(node), providers.findings(node).stream()).toList();
   }
 
   Optional<Observation> seen() {

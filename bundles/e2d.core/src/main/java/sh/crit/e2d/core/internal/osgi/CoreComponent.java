@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
@@ -23,6 +24,7 @@ import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
+import sh.crit.e2d.spi.discovery.NodeAddress;
 import sh.crit.e2d.spi.discovery.PlatformCheck;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
@@ -54,6 +56,7 @@ public final class CoreComponent {
   private final AtomicReference<VitalsSource> vitals = new AtomicReference<>();
   private final BundleContext context;
   private final CoreAssembly core;
+  private final ServiceTracker<NodeAddress, NodeAddress> address;
   private final ServiceRegistration<PlatformCheck> platformCheck;
   private ServiceRegistration<?> appliance;
 
@@ -98,6 +101,9 @@ public final class CoreComponent {
       @Reference Questions questions,
       CoreConfig config) {
     this.context = context;
+    // A field reference would be injected only after the engine has started.
+    address = new ServiceTracker<>(context, NodeAddress.class, null);
+    address.open();
     CoreServices services =
         new CoreServices(
             standbys,
@@ -114,11 +120,12 @@ public final class CoreComponent {
             () -> Optional.ofNullable(certificates),
             () -> Optional.ofNullable(undeletions),
             () -> Optional.ofNullable(orchestrator),
+            () -> Optional.ofNullable(address.getService()),
             () -> warnings,
             () -> Optional.ofNullable(vitals.get()).map(VitalsSource::vitals).orElse(Vitals.NONE));
     core = new CoreAssembly(services, config, () -> FrameworkStop.begin(context));
     core.start();
-    PlatformCheck check = core.providers()::findings;
+    PlatformCheck check = core::findings;
     platformCheck = context.registerService(PlatformCheck.class, check, null);
   }
 
@@ -182,5 +189,6 @@ public final class CoreComponent {
     appliance.unregister();
     platformCheck.unregister();
     core.close();
+    address.close();
   }
 }

@@ -8,6 +8,7 @@ import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.spi.discovery.NodeAddress;
 import sh.crit.e2d.spi.etcd.DataDirectory;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdContent;
@@ -45,6 +46,7 @@ record CoreServices(
     Supplier<Optional<NodeCertificates>> certificates,
     Supplier<Optional<Undeletions>> undeletions,
     Supplier<Optional<Orchestrator>> orchestrator,
+    Supplier<Optional<NodeAddress>> address,
     Supplier<List<WarningSource>> warnings,
     VitalsSource vitals) {
 

@@ -1,5 +1,6 @@
 package sh.crit.e2d.core.internal.osgi;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,6 +52,18 @@ final class LazyProvider implements DiscoveryProvider {
   @Override
   public boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
     return provider().lifecycle(query, id, readiness);
+  }
+
+  @Override
+  public void noteProgress() {
+    if (isMade()) {
+      made.noteProgress();
+    }
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return isMade() ? made.waitingInterval() : Duration.ZERO;
   }
 
   @Override

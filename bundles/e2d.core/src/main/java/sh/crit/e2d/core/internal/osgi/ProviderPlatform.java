@@ -2,8 +2,10 @@ package sh.crit.e2d.core.internal.osgi;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -15,6 +17,7 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Advice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
@@ -40,6 +43,7 @@ final class ProviderPlatform implements Platform {
   private final PacedCall machines = new PacedCall();
   private final PacedCall lifecycle = new PacedCall();
   private volatile String ownId = "";
+  private volatile Duration waitingInterval = Duration.ZERO;
 
   /** A provider with the configured query. */
   record Target(ProviderHandle handle, Query query) {
@@ -69,7 +73,12 @@ final class ProviderPlatform implements Platform {
     // The list is read within the call, so that an invalid one is a failure of the provider.
     Optional<List<CloudMachine>> found =
         machines.ask(
-            target, provider -> provider.machines(query, wanted).map(all -> announced(all, query)));
+            target,
+            provider -> {
+              waitingInterval =
+                  Objects.requireNonNull(provider.waitingInterval(), "waitingInterval");
+              return provider.machines(query, wanted).map(all -> announced(all, query));
+            });
     if (!selector.selected().equals(target)) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
@@ -78,6 +87,11 @@ final class ProviderPlatform implements Platform {
           "discovery: the configuration changed during the request; asking again");
     }
     return found;
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return waitingInterval;
   }
 
   private List<CloudMachine> announced(List<CloudMachine> found, Query query) {
@@ -100,9 +114,24 @@ final class ProviderPlatform implements Platform {
 
   @Override
   public boolean lifecycle(String id, Readiness readiness) throws E2dException {
+    return report(id, readiness, provider -> {});
+  }
+
+  @Override
+  public boolean progress(String id) throws E2dException {
+    return report(id, Readiness.BUSY, DiscoveryProvider::noteProgress);
+  }
+
+  private boolean report(String id, Readiness readiness, Consumer<DiscoveryProvider> before)
+      throws E2dException {
     ownId = id;
     Target target = selector.selected();
-    return lifecycle.ask(target, provider -> provider.lifecycle(target.query(), id, readiness));
+    return lifecycle.ask(
+        target,
+        provider -> {
+          before.accept(provider);
+          return provider.lifecycle(target.query(), id, readiness);
+        });
   }
 
   /** Has the provider check its platform now, even during a pause. */

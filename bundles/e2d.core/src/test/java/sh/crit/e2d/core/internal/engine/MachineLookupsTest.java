@@ -23,7 +23,8 @@ class MachineLookupsTest {
       List.of(new CloudMachine("own", "10.0.0.1", "", State.RUNNING));
 
   private final HandScheduler scheduler = new HandScheduler();
-  private final MachineLookups lookups = new MachineLookups(scheduler, () -> {});
+  private final MachineLookups lookups =
+      new MachineLookups(scheduler, new DiscoveryPace(), () -> {});
   private int calls;
 
   MachineLookupsTest() {

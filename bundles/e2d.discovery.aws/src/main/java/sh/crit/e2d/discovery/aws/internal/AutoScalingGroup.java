@@ -98,6 +98,11 @@ public final class AutoScalingGroup implements DiscoveryProvider {
   }
 
   @Override
+  public void noteProgress() {
+    hooks.noteProgress();
+  }
+
+  @Override
   public boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
     return hooks.answer(query, id, readiness);
   }

@@ -86,6 +86,11 @@ public final class AwsTags implements DiscoveryProvider {
   }
 
   @Override
+  public void noteProgress() {
+    hooks.noteProgress();
+  }
+
+  @Override
   public boolean lifecycle(Query query, String id, Readiness readiness) throws E2dException {
     boolean free = ungrouped && !id.isEmpty() && !own.hasNotice();
     return !free && hooks.answer(query, id, readiness);

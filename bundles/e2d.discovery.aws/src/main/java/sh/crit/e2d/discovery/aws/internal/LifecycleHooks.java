@@ -30,7 +30,16 @@ final class LifecycleHooks {
   private final OptionalRequest listing;
   private final OptionalRequest completion;
   private final OptionalRequest heartbeat;
+  private final OptionalRequest group;
   private Stage stage;
+
+  /** When this node first saw the instance in its current state. */
+  private long enteredNanos;
+
+  /** When the time to join began. Progress and a loss of other instances restart it. */
+  private long joiningNanos;
+
+  private boolean warned;
 
   /**
    * What is known while the instance stays in one state. It expires, because hooks can be changed,
@@ -52,6 +61,7 @@ final class LifecycleHooks {
     this.listing = new OptionalRequest("autoscaling:" + AutoScalingApi.HOOKS, nanos);
     this.completion = new OptionalRequest("autoscaling:" + AutoScalingApi.COMPLETE, nanos);
     this.heartbeat = new OptionalRequest("autoscaling:" + AutoScalingApi.HEARTBEAT, nanos);
+    this.group = new OptionalRequest("autoscaling:" + AutoScalingApi.GROUPS, nanos);
   }
 
   /** Returns what their groups say of these instances; nothing if they cannot be asked at all. */
@@ -100,9 +110,12 @@ final class LifecycleHooks {
 
   private List<Hook> openHooks(AutoScalingApi api, GroupInstance self) throws E2dException {
     long now = nanos.getAsLong();
-    if (stage == null
-        || !stage.instance().equals(self)
-        || now - stage.sinceNanos() >= STAGE_NANOS) {
+    boolean entered = stage == null || !stage.instance().equals(self);
+    if (entered) {
+      enteredNanos = now;
+      joiningNanos = now;
+    }
+    if (entered || now - stage.sinceNanos() >= STAGE_NANOS) {
       List<Hook> hooks = listing.ifAllowed(() -> api.hooks(self.group())).orElse(List.of());
       stage = new Stage(self, now, new ArrayList<>(hooks), new HashMap<>());
     }
@@ -120,9 +133,49 @@ final class LifecycleHooks {
     return !done.orElse(true);
   }
 
-  /** Returns whether more heartbeats can be sent. */
+  /** Returns whether the hook still needs an answer that this node may send. */
   private boolean extend(AutoScalingApi api, Hook hook) throws E2dException {
-    return send(api, heartbeat, new Signal(AutoScalingApi.HEARTBEAT, hook)).isPresent();
+    if (!isOverdue(api, hook)) {
+      return send(api, heartbeat, new Signal(AutoScalingApi.HEARTBEAT, hook)).isPresent();
+    }
+    if (!warned) {
+      warned = true;
+      LOG.warn(
+          "the lifecycle hook {} is no longer extended; the group will replace this instance unless"
+              + " the node joins the cluster within {} s",
+          hook.name(),
+          hook.timeoutSeconds());
+    }
+    return true;
+  }
+
+  void noteProgress() {
+    long now = nanos.getAsLong();
+    if (now - enteredNanos < LaunchDeadline.TIME_TO_COPY.toNanos()) {
+      joiningNanos = now;
+    }
+  }
+
+  private boolean isOverdue(AutoScalingApi api, Hook hook) {
+    GroupInstance self = stage.instance();
+    if (!LaunchDeadline.isReached(hook, Duration.ofNanos(nanos.getAsLong() - joiningNanos))) {
+      return false;
+    }
+    try {
+      boolean applies =
+          group
+              .ifAllowed(() -> api.group(self.group()))
+              .flatMap(found -> found)
+              .filter(found -> LaunchDeadline.appliesTo(self, found.instances()))
+              .isPresent();
+      if (!applies) {
+        joiningNanos = nanos.getAsLong();
+      }
+      return applies;
+    } catch (E2dException e) {
+      LOG.debug("extending the hook, because the state of the group is unknown", e);
+      return false;
+    }
   }
 
   /** Returns whether the signal was due and has been accepted; empty if the right is missing. */

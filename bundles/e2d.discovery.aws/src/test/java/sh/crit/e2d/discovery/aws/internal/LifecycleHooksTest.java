@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
+import sh.crit.e2d.testkit.cloud.FakeAws;
 
 class LifecycleHooksTest extends InGroup {
   private boolean tell(Readiness readiness) throws E2dException {
@@ -57,6 +59,75 @@ class LifecycleHooksTest extends InGroup {
     assertEquals(3, calls(AutoScalingApi.HEARTBEAT));
     assertEquals(1, calls(AutoScalingApi.COMPLETE));
     assertEquals(1, calls(AutoScalingApi.HOOKS));
+  }
+
+  /** The hooks time out after 5 minutes, so the heartbeat of minute 7 lasts until minute 12. */
+  @ParameterizedTest
+  @CsvSource({
+    "Pending:Wait, LAUNCHING, ABANDON, InService InService InService, 8",
+    "Pending:Wait, LAUNCHING, ABANDON, InService InService Terminating, 8",
+    "Pending:Wait, LAUNCHING, ABANDON, InService, 8",
+    "Pending:Wait, LAUNCHING, ABANDON, InService Pending:Wait, 20",
+    "Pending:Wait, LAUNCHING, ABANDON, Pending:Wait Pending:Wait, 20",
+    "Pending:Wait, LAUNCHING, CONTINUE, InService InService, 20",
+    "Warmed:Pending:Wait, LAUNCHING, ABANDON, InService InService, 20",
+    "Terminating:Wait, TERMINATING, ABANDON, InService InService, 20"
+  })
+  void letsOnlyALaunchBesideAServingGroupTimeOut(
+      String state, String transition, String result, String others, int heartbeats)
+      throws Exception {
+    cloud.hooks.add("e2d", transition, result);
+    self.lifecycle = state;
+    setOthers(others.split(" ", -1));
+    pass(3600);
+    stayBusy(20);
+    assertEquals(heartbeats, calls(AutoScalingApi.HEARTBEAT));
+  }
+
+  @Test
+  void anOverdueLaunchIsExtendedAfterALossAndCanStillComplete() throws Exception {
+    addHooks();
+    self.lifecycle = "Pending:Wait";
+    setOthers("InService", "InService");
+    stayBusy(10);
+    cloud.hooks.signals.clear();
+    setOthers("InService", "Terminating");
+    stayBusy(1);
+    setOthers("InService", "InService");
+    stayBusy(1);
+    assertFalse(tell(Readiness.IN_SERVICE));
+    assertEquals(
+        List.of("e2d-in heartbeat", "e2d-in heartbeat", "e2d-in CONTINUE"), cloud.hooks.signals);
+  }
+
+  @Test
+  void aLearnerGetsTwoHoursToCopyTheData() throws Exception {
+    addHooks();
+    self.lifecycle = "Pending:Wait";
+    setOthers("InService", "InService");
+    for (int tenMinutes = 0; tenMinutes < 15; tenMinutes++) {
+      group.noteProgress();
+      assertTrue(tell(Readiness.BUSY));
+      pass(600);
+    }
+    assertEquals(12, calls(AutoScalingApi.HEARTBEAT));
+  }
+
+  private void setOthers(String... states) {
+    List<String> ids = new ArrayList<>(List.of(self.id));
+    for (String state : states) {
+      FakeAws.Machine other = cloud.add("10.0.1." + ids.size(), Map.of());
+      other.lifecycle = state;
+      ids.add(other.id);
+    }
+    cloud.groups.put("etcd", ids);
+  }
+
+  private void stayBusy(int minutes) throws E2dException {
+    for (int i = 0; i < minutes; i++) {
+      assertTrue(tell(Readiness.BUSY));
+      pass(60);
+    }
   }
 
   @Test

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.model.CloudMachine.State;
  * @param id its ID
  * @param name its host name
  * @param status {@code active} if it is running
- * @param tags all its tags
+ * @param tags all its tags, which only a token with the scope {@code tag:read} is told
  * @param networks its addresses
  * @param vpc_uuid its private network, which only a token with the scope {@code vpc:read} is told
  */
@@ -39,7 +39,11 @@ record Droplet(
 
   /** Whether it has everything that the API returns for each droplet. */
   boolean isComplete() {
-    return id != null && status != null && tags != null && networks != null;
+    return id != null && status != null && networks != null;
+  }
+
+  boolean hasVpc() {
+    return vpc_uuid != null && !vpc_uuid.isEmpty();
   }
 
   String zone() {

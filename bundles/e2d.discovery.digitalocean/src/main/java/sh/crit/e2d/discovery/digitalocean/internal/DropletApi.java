@@ -28,9 +28,13 @@ final class DropletApi implements AutoCloseable {
 
   private static final String DEFAULT_API = "https://api.digitalocean.com";
 
-  /** The variables that may have the token; the first that is set is used. */
+  /**
+   * The variables that may have the token; the first that is set is used. The Go program's
+   * release-1.0 reads the last one.
+   */
   private static final List<String> TOKENS =
-      List.of("E2D_DO_ACCESS_TOKEN", "DIGITALOCEAN_ACCESS_TOKEN", "DIGITALOCEAN_TOKEN");
+      List.of(
+          "E2D_DO_ACCESS_TOKEN", "DIGITALOCEAN_ACCESS_TOKEN", "DIGITALOCEAN_TOKEN", "ACCESS_TOKEN");
 
   private static final String OPERATION = "discovery.digitalocean";
   private static final int PER_PAGE = 200;
@@ -93,7 +97,7 @@ final class DropletApi implements AutoCloseable {
     for (int number = 2; number <= MAX_PAGES; number++) {
       page.droplets().forEach(droplet -> all.put(droplet.id(), droplet));
       if (page.isLast() && all.size() == first.total()) {
-        return all.values();
+        return withTags(all.values());
       }
       if (page.isLast()) {
         throw unreachable("sent " + all.size() + " of " + first.total() + " droplets");
@@ -104,6 +108,19 @@ final class DropletApi implements AutoCloseable {
       }
     }
     throw failure(ErrorCode.FAILED, "has more than " + MAX_PAGES + " pages of droplets");
+  }
+
+  /** Droplets that were found by a tag have one, unless the API hides it from this token. */
+  private static Collection<Droplet> withTags(Collection<Droplet> found) throws E2dException {
+    boolean hidden =
+        found.stream().anyMatch(droplet -> droplet.tags() == null)
+            || found.stream().allMatch(droplet -> droplet.tags().isEmpty());
+    if (hidden && !found.isEmpty()) {
+      throw failure(
+          ErrorCode.BAD_CONFIGURATION,
+          "hides the droplets' tags; the token needs the scope tag:read");
+    }
+    return found;
   }
 
   /** Whether the API says that the account has no droplet with this number. */
@@ -135,7 +152,7 @@ final class DropletApi implements AutoCloseable {
    * hash of the token.
    */
   String scope(Droplet droplet) throws E2dException {
-    if (droplet.vpc_uuid() != null && !droplet.vpc_uuid().isEmpty()) {
+    if (droplet.hasVpc()) {
       return droplet.vpc_uuid();
     }
     byte[] token = environment.get(tokenVariable()).strip().getBytes(StandardCharsets.UTF_8);
@@ -202,7 +219,9 @@ final class DropletApi implements AutoCloseable {
       case 403 ->
           failure(
               ErrorCode.BAD_CONFIGURATION,
-              "forbids the request" + said + "; the token needs the scope droplet:read");
+              "forbids the request"
+                  + said
+                  + "; the token needs the scopes droplet:read and tag:read");
       case 429 ->
           failure(
               ErrorCode.REFUSED_FOR_NOW,

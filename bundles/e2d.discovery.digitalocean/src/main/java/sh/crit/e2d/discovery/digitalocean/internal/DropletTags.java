@@ -1,9 +1,12 @@
 package sh.crit.e2d.discovery.digitalocean.internal;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +18,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
+import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.MachineCensus;
 import sh.crit.e2d.spi.discovery.PeerSearch;
@@ -25,7 +29,10 @@ import sh.crit.e2d.spi.discovery.PeerSearch;
  */
 @Component(property = DiscoveryProvider.TYPE_PROPERTY + "=digitalocean/tags")
 public final class DropletTags implements DiscoveryProvider {
-  /** A token has 5,000 requests an hour, of which a node that waits then takes 360. */
+  /** A token has 5,000 requests an hour, of which a waiting node then takes 200 for lists. */
+  private static final Duration WAITING_INTERVAL = Duration.ofSeconds(18);
+
+  private static final Duration LOOKUP_INTERVAL = Duration.ofMinutes(3);
   private static final Duration LIST_LIFE = Duration.ofSeconds(10);
 
   private final DropletApi api;
@@ -48,7 +55,11 @@ public final class DropletTags implements DiscoveryProvider {
     this.api = new DropletApi(environment);
     this.census =
         new MachineCensus(
-            LIST_LIFE, nanos, this::list, (search, scope, key) -> api.denies(key, search.left()));
+            LIST_LIFE,
+            LOOKUP_INTERVAL,
+            nanos,
+            this::list,
+            (search, scope, key) -> api.denies(key, search.left()));
   }
 
   @Deactivate
@@ -58,31 +69,54 @@ public final class DropletTags implements DiscoveryProvider {
 
   @Override
   public Answer discover(Query query) throws E2dException {
-    PeerSearch search = search(query);
-    list(search);
-    return search.complete();
+    return census.discover(search(query));
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return WAITING_INTERVAL;
   }
 
   @Override
   public Optional<List<CloudMachine>> machines(Query query, Set<String> ids) throws E2dException {
-    return Optional.of(census.machines(search(query), ids));
+    PeerSearch search = search(query);
+    List<CloudMachine> all = new ArrayList<>(census.listed(search));
+    Map<String, String> translated =
+        DropletIds.translate(ids, all.stream().map(CloudMachine::id).sorted().toList());
+    Set<String> gone = census.gone(search, all, Set.copyOf(translated.values()));
+    translated.keySet().stream()
+        .sorted()
+        .filter(id -> gone.contains(translated.get(id)))
+        .forEach(id -> all.add(CloudMachine.gone(id)));
+    return Optional.of(all);
+  }
+
+  @Override
+  public List<Advice> examine(Query query, String id) throws E2dException {
+    if (api.tagged(tags(query.matches()).first(), query.deadline()).stream()
+        .allMatch(Droplet::hasVpc)) {
+      return List.of();
+    }
+    return List.of(
+        new Advice(
+            Result.WARNING,
+            "the token cannot read the droplets' VPC, so a new token may keep the nodes from proving that a droplet is gone",
+            "use a token that also has the scope vpc:read"));
   }
 
   @Override
   public Optional<State> state(Query query, String id) throws E2dException {
-    if (!id.matches("[0-9]+@.+")) {
+    if (!DropletIds.isValid(id)) {
       return Optional.empty();
     }
-    return api.droplet(id.split("@", -1)[0], query.deadline())
+    return api.droplet(DropletIds.number(id), query.deadline())
         .filter(droplet -> regions.isEmpty() || regions.contains(droplet.zone()))
         .map(Droplet::state);
   }
 
-  private void list(PeerSearch search) throws E2dException {
-    TreeSet<String> tags = new TreeSet<>();
-    search
-        .matches()
-        .forEach((name, value) -> tags.add(value.isEmpty() ? name : name + ":" + value));
+  private static NavigableSet<String> tags(Map<String, String> matches) throws E2dException {
+    NavigableSet<String> tags = new TreeSet<>();
+    matches.forEach((name, value) -> tags.add(value.isEmpty() ? name : name + ":" + value));
     if (tags.isEmpty()) {
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,
@@ -90,7 +124,19 @@ public final class DropletTags implements DiscoveryProvider {
           "discovery.matches",
           "discovery.matches: names no tag; write the tag of the droplets, as in {etcd: ''}");
     }
-    for (Droplet droplet : api.tagged(tags.first(), search.left())) {
+    return tags;
+  }
+
+  private void list(PeerSearch search) throws E2dException {
+    NavigableSet<String> tags = tags(search.matches());
+    Collection<Droplet> droplets = api.tagged(tags.first(), search.left());
+    if (droplets.isEmpty() && !search.matches().containsKey(tags.first())) {
+      // The Go program ignores the value of a match.
+      search.leaveOut(
+          "all droplets",
+          "none has the tag " + tags.first() + "; to match a key alone, set its value to ''");
+    }
+    for (Droplet droplet : droplets) {
       Optional<String> why = droplet.whyExcluded(tags);
       if (why.isPresent()) {
         search.leaveOut(droplet.label(), why.get());

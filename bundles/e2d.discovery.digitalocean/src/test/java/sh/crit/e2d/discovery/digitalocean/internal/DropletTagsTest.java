@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,16 +170,12 @@ class DropletTagsTest extends DiscoveryContract {
     assertTrue(message.contains("(401, no such token: …)"), message);
   }
 
-  @Test
-  void acceptsTheTokenOfDigitalOceansOwnTools() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"DIGITALOCEAN_ACCESS_TOKEN", "ACCESS_TOKEN"})
+  void acceptsTheTokenOfOtherTools(String variable) throws Exception {
     cloud.add("10.0.0.1", "etcd");
     DiscoveryProvider provider =
-        new DropletTags(
-            Map.of(
-                "DIGITALOCEAN_ACCESS_TOKEN",
-                FakeDigitalOcean.TOKEN,
-                DropletApi.API_URL,
-                cloud.url()));
+        new DropletTags(Map.of(variable, FakeDigitalOcean.TOKEN, DropletApi.API_URL, cloud.url()));
 
     assertEquals(at("10.0.0.1"), provider.discover(query()).peers());
   }
@@ -189,7 +187,7 @@ class DropletTagsTest extends DiscoveryContract {
         "429 | {\"id\":\"too_many_requests\",\"message\":\"API rate limit exceeded.\"} |"
             + " REFUSED_FOR_NOW | too many requests (429, API rate limit exceeded.)",
         "403 | {\"id\":\"forbidden\",\"message\":\"no access\"} | BAD_CONFIGURATION |"
-            + " needs the scope droplet:read",
+            + " needs the scopes droplet:read and tag:read",
         "500 | <html>oops | UNREACHABLE | failed (500)",
         "302 | '' | UNREACHABLE | failed (302)",
         "200 | {\"droplets\": [{\"id\": 1, | UNREACHABLE | invalid list of droplets",
@@ -403,5 +401,79 @@ class DropletTagsTest extends DiscoveryContract {
     assertEquals(Optional.empty(), provider.state(query(), id));
     cloud.notFound = "<html>";
     assertThrows(E2dException.class, () -> provider.state(query(), id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"droplet:read, tag:read", "tag:read, droplet:read"})
+  void aMissingScopeIsNamed(String given, String missing) {
+    cloud.tokens.put(FakeDigitalOcean.TOKEN, Set.of(given));
+
+    E2dException e = refusal(providerOf(List.of("10.0.0.1")));
+
+    assertEquals(ErrorCode.BAD_CONFIGURATION, e.code());
+    assertTrue(e.getMessage().contains(missing), e.getMessage());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "tags: [],"})
+  void hiddenTagsAreNotAnEmptyList(String tags) {
+    cloud.body =
+        "{droplets: [{id: 1, status: active, " + tags + " networks: {}}], meta: {total: 1}}";
+
+    assertTrue(refusal(racing()).getMessage().endsWith("needs the scope tag:read"));
+  }
+
+  @Test
+  void doctorNamesTheScopeForTheVpc() throws Exception {
+    DiscoveryProvider provider = providerOf(List.of("10.0.0.1"));
+    assertEquals(List.of(), provider.examine(query(), ""));
+    cloud.tokens.put(FakeDigitalOcean.TOKEN, Set.of("droplet:read", "tag:read"));
+    assertTrue(provider.examine(query(), "").get(0).remedy().endsWith("vpc:read"));
+  }
+
+  @Test
+  void aValueThatTheGoProgramIgnoredIsExplained() throws Exception {
+    DiscoveryProvider.Query query =
+        new DiscoveryProvider.Query(Map.of("etcd", "yes"), GOSSIP_PORT, Duration.ofSeconds(30));
+
+    assertEquals(
+        List.of(
+            "all droplets: none has the tag etcd:yes; to match a key alone, set its value to ''"),
+        providerOf(List.of("10.0.0.1")).discover(query).leftOut());
+  }
+
+  @Test
+  void aBurstIsRefusedForAMinute() throws Exception {
+    DiscoveryProvider provider = providerOf(List.of());
+    cloud.nanos = () -> 0;
+    for (int i = 0; i < FakeDigitalOcean.MINUTE_LIMIT; i++) {
+      provider.discover(query());
+    }
+    assertTrue(refusal(provider).getMessage().endsWith("try again in 60 s"));
+  }
+
+  /** Droplet 1 is listed as 1@new, droplet 2 has lost its tag, and the token sees no others. */
+  @ParameterizedTest
+  @CsvSource({
+    "3@old 4@old, ''",
+    "1@old 2@old 3@old, 3@old",
+    "1@old 3@foreign, ''",
+    "3@new 4@foreign, 3@new",
+    "3@new 3@old 4@old 4@older, 3@new 3@old 4@old 4@older",
+    "x@new x@old 1 3@ 3@old, ''"
+  })
+  void anOldIdIsGoneOnlyIfADropletLinksItToThisTeam(String asked, String gone) throws Exception {
+    cloud.add("10.0.0.1", "etcd").putAll(Map.of("id", 1, "vpc_uuid", "new"));
+    cloud.add("10.0.0.2").put("id", 2);
+    DiscoveryProvider provider = racing();
+    Set<String> ids = Set.of(asked.split(" ", -1));
+
+    assertEquals(1, provider.machines(query(), ids).orElseThrow().size());
+    assertEquals(
+        gone,
+        provider.machines(query(), ids).orElseThrow().stream()
+            .filter(machine -> machine.state() == State.GONE)
+            .map(CloudMachine::id)
+            .collect(Collectors.joining(" ")));
   }
 }

@@ -126,7 +126,7 @@ final class StoreParts {
         new StateExporter(
             fetcher, points, users, owner, known.encrypted(), timing, random::nextInt),
         new Rescuer(known.url(), parts.stores(), reader, chunks, timing),
-        new StoreCheck(known.url(), parts.stores(), random::nextInt),
+        new StoreCheck(settings, parts.stores(), timing, random::nextInt),
         writing.duty::view);
   }
 }

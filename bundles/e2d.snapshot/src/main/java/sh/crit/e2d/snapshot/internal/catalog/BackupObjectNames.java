@@ -123,6 +123,14 @@ public record BackupObjectNames(String newest) {
         || name.startsWith(folder() + "recorder-");
   }
 
+  /**
+   * The object that marks a store as an incomplete rescue. Its suffix makes e2d 1.0.0 warn too, and
+   * keeps it from taking the store for empty.
+   */
+  public String rescueMarker() {
+    return folder() + "incomplete-rescue" + UNREAD;
+  }
+
   /** The object that says which backup was published. */
   public String pointer() {
     return folder() + "newest.json";

@@ -195,6 +195,10 @@ public final class Catalog implements AutoCloseable {
   }
 
   private String kept(StoredObject object) {
+    if (object.name().equals(names.rescueMarker())) {
+      return store.url(object.name())
+          + ": the rescue into this store is incomplete; repeat it before you restore, or delete this object to accept the loss";
+    }
     return ("%s: was found at %s and could not be read; backups continue, and it is kept until you"
             + " delete it")
         .formatted(store.url(object.name()), url());
@@ -297,7 +301,12 @@ public final class Catalog implements AutoCloseable {
 
   /** Adds a backup that is completely stored. */
   public void add(Entry entry) throws E2dException {
-    sidecar.write(entry, Condition.ABSENT);
+    add(entry, Condition.ABSENT);
+  }
+
+  /** Adds a backup, and replaces its sidecar if the condition allows that. */
+  public void add(Entry entry, Condition condition) throws E2dException {
+    sidecar.write(entry, condition);
   }
 
   /**

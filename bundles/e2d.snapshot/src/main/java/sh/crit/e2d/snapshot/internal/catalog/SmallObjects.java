@@ -19,7 +19,7 @@ public final class SmallObjects {
 
   private SmallObjects() {}
 
-  static String read(Store store, String name) throws E2dException {
+  public static String read(Store store, String name) throws E2dException {
     try (InputStream in = store.read(name, 0)) {
       return new String(in.readNBytes(LARGEST), StandardCharsets.UTF_8);
     } catch (IOException e) {

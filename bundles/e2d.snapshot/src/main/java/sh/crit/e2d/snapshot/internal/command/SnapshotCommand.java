@@ -92,7 +92,7 @@ import sh.crit.e2d.spi.command.TextLayout;
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
     name = "snapshot check",
-    summary = "tries the store, and tells whether it keeps old versions",
+    summary = "tests the store, and warns of unsafe or expensive settings",
     section = Section.BACKUPS,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(

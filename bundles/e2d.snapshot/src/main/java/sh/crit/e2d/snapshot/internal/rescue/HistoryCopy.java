@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.RescueView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -26,22 +28,22 @@ import sh.crit.e2d.snapshot.internal.delta.Span;
 import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
-import sh.crit.e2d.snapshot.internal.pipeline.CountedOutput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.snapshot.internal.status.Views;
-import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
-import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * One copy of all backups and changes into an empty store. The descriptions are written last, and
- * that of the best backup first, so that an interrupted copy never restores an older state.
+ * One copy of all backups and changes into a {@link RescueTarget}. The descriptions are written
+ * last, and that of the best backup first, so that an interrupted copy never restores an older
+ * state.
  */
 final class HistoryCopy {
   private static final int OBJECTS_PER_LINE = 500;
 
-  private final Catalog from;
+  private final PastStore from;
+  private final BackupObjectNames names;
+  private final RescueTarget target;
   private final Catalog there;
   private final BackupReader reader;
   private final Chains chains;
@@ -49,18 +51,21 @@ final class HistoryCopy {
   private final InstantSource clock;
   private final Consumer<String> progress;
   private final Set<String> problems = new LinkedHashSet<>();
+  private final Set<String> skipped = new HashSet<>();
   private int objects;
   private long bytes;
 
   HistoryCopy(
-      Catalog from,
-      Catalog there,
+      PastStore from,
+      RescueTarget target,
       BackupReader reader,
       ChunkStore chunks,
       InstantSource clock,
       Consumer<String> progress) {
     this.from = from;
-    this.there = there;
+    this.names = new BackupObjectNames(from.newest());
+    this.target = target;
+    this.there = target.catalog();
     this.reader = reader;
     this.chains = new Chains(chunks);
     this.points = new Points(chains, chunks);
@@ -74,61 +79,89 @@ final class HistoryCopy {
     problems.addAll(listing.broken());
     List<Entry> backups =
         Stream.concat(listing.bestFirst().stream(), listing.entries().stream()).distinct().toList();
-    List<StoredObject> wanted = wanted(listing);
-    List<StoredObject> unreadable =
-        wanted.stream().filter(o -> from.names().idOfSidecar(o.name()).isPresent()).toList();
-    for (StoredObject object : wanted.stream().filter(o -> !unreadable.contains(o)).toList()) {
-      if (objects % OBJECTS_PER_LINE == 0 || from.names().idOfObject(object.name()).isPresent()) {
-        progress.accept("copying " + from.store().url(object.name()));
+    target.begin(from.list(""));
+    for (StoredObject object : wanted(listing)) {
+      if (objects % OBJECTS_PER_LINE == 0 || names.idOfObject(object.name()).isPresent()) {
+        progress.accept(
+            (target.has(object) ? "already copied: " : "copying ") + from.url(object.name()));
       }
-      transfer(object);
+      copy(object);
     }
     List<Entry> verified = new ArrayList<>();
     for (Entry backup : backups) {
-      verified.add(verify(backup.at(renamed(backup.object()))));
+      Entry copy = backup.at(target.renamed(backup.object()));
+      verified.add(skipped.contains(backup.object()) ? copy : verify(copy));
     }
     for (Entry backup : verified) {
-      if (backup.isDescribed()) {
-        there.add(backup);
-        objects++;
-      }
+      describe(backup);
     }
-    for (StoredObject description : unreadable) {
-      transfer(description);
+    if (!skipped.isEmpty()) {
+      problems.add(
+          "the copy lacks %s that could not be read; fix that, and repeat the command with --at %s"
+              .formatted(HumanText.count(skipped.size(), "object"), HumanText.time(asOf)));
     }
     RescueView view = view(url, asOf);
+    if (skipped.isEmpty() && from.find(names.rescueMarker()).isEmpty()) {
+      target.markComplete();
+    }
     progress.accept(
         "the copy ends with " + view.state() + ", so the cluster's last writes may be missing");
     return view;
   }
 
-  /** Descriptions name their objects, so they are written anew unless they cannot be read. */
-  private List<StoredObject> wanted(Listing listing) throws E2dException {
-    Set<String> described =
+  /** Returns what is copied before the descriptions of the backups. */
+  private List<StoredObject> wanted(Listing listing) {
+    Set<String> descriptions =
         listing.entries().stream()
-            .filter(Entry::isDescribed)
-            .map(entry -> from.names().sidecar(entry.id()))
+            .map(entry -> names.sidecar(entry.id()))
             .collect(Collectors.toSet());
-    return from.store().list("").stream()
-        .filter(o -> !described.contains(o.name()) && !listing.orphans().contains(o))
-        .filter(o -> !from.names().isTransient(o.name()))
+    return from.list("").stream()
+        .filter(o -> !descriptions.contains(o.name()) && !listing.orphans().contains(o))
+        .filter(o -> !names.isTransient(o.name()) && !o.name().equals(names.rescueMarker()))
         .toList();
   }
 
-  private String renamed(String name) {
-    return there.names().newest() + name.substring(from.names().newest().length());
+  /** A description names its object, so it is rewritten unless it cannot be parsed. */
+  private void describe(Entry backup) throws E2dException {
+    if (backup.isDescribed()) {
+      target.describe(backup);
+      objects++;
+    } else {
+      copy(from.find(names.sidecar(backup.id())).orElseThrow());
+    }
   }
 
-  private void transfer(StoredObject object) throws E2dException {
-    String url = from.store().url(object.name());
-    String copy = renamed(object.name());
-    try (InputStream in = new CountedInput(from.store().read(object.name(), 0), url);
-        Upload upload = there.store().write(copy, object.size())) {
-      bytes += in.transferTo(new CountedOutput(upload.stream(), there.store().url(copy)));
-      upload.complete(Condition.ABSENT);
+  private void copy(StoredObject object) throws E2dException {
+    Optional<E2dException> unreadable = target.has(object) ? Optional.empty() : transfer(object);
+    if (unreadable.isPresent()) {
+      problems.add(unreadable.get().getMessage());
+      skipped.add(object.name());
+      target.writePlaceholder(object);
+    } else {
       objects++;
+      bytes += object.size();
+    }
+  }
+
+  /** Returns the error if only this object cannot be read, and throws any other. */
+  private Optional<E2dException> transfer(StoredObject object) throws E2dException {
+    String url = from.url(object.name());
+    InputStream content;
+    try {
+      content = from.read(object.name(), 0);
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
+      return Optional.of(e);
+    }
+    try (InputStream in = new CountedInput(content, url)) {
+      target.write(object, in);
+      return Optional.empty();
     } catch (IOException e) {
-      throw Failures.of(Rescuer.OPERATION, url, e);
+      E2dException failure = Failures.of(Rescuer.OPERATION, url, e);
+      if (!failure.subject().equals(url)) {
+        throw failure;
+      }
+      return Optional.of(from.unreadable(object.name(), failure));
     }
   }
 
@@ -139,14 +172,19 @@ final class HistoryCopy {
       Failures.rereadIfDamaged(() -> reader.verify(there.store(), backup, progress));
     } catch (E2dException e) {
       noteUnusable(backup, e);
-      return Failures.isDamage(e) ? backup.failed(e.getMessage()) : backup;
+      return Failures.isDamage(e) ? verifyChanges(backup.failed(e.getMessage())) : backup;
     }
+    return verifyChanges(backup.problem().isEmpty() ? backup.verifiedAt(clock.instant()) : backup);
+  }
+
+  /** Records where the changes break off, because a node's status only goes by their names. */
+  private Entry verifyChanges(Entry backup) throws E2dException {
     try {
       chains.follow(there, backup).broken().ifPresent(why -> problems.add(why.getMessage()));
     } catch (E2dException e) {
       noteUnusable(backup, e);
     }
-    return backup.problem().isEmpty() ? backup.verifiedAt(clock.instant()) : backup;
+    return backup.withDamageAfter(chains.beforeDamage(backup).or(backup::damagedAfter));
   }
 
   /** An older backup may have the key of a former authority, which must not stop the others. */
@@ -159,7 +197,18 @@ final class HistoryCopy {
   }
 
   private RescueView view(String url, Instant asOf) throws E2dException {
-    Listing listing = there.confirmedListing();
+    Listing all = there.confirmedListing();
+    // A placeholder whose description is missing too is listed as a backup.
+    Listing listing =
+        all.with(
+            all.entries().stream()
+                .filter(e -> e.stored().bytes() > RescueTarget.PLACEHOLDER_BYTES)
+                .toList());
+    if (listing.best().isEmpty()) {
+      throw Rescuer.refused(
+          from,
+          "no backup could be copied: " + String.join("; ", problems.stream().limit(2).toList()));
+    }
     Entry newest = there.find(listing, "");
     there.publish(listing, newest);
     Optional<Span> span =

@@ -3,9 +3,11 @@ package sh.crit.e2d.snapshot.internal.rescue;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -25,6 +27,10 @@ final class PastStore implements ReadingStore {
   private final OldVersions versions;
   private final Instant time;
   private final NavigableMap<String, Version> objects = new TreeMap<>();
+
+  /** A failure lasts for this run, so that the listing and the copy agree. */
+  private final Map<String, E2dException> failed = new ConcurrentHashMap<>();
+
   private Optional<Instant> oldest = Optional.empty();
   private Optional<Version> candidate = Optional.empty();
 
@@ -99,7 +105,37 @@ final class PastStore implements ReadingStore {
     if (version == null) {
       throw Failures.about(ErrorCode.NOT_FOUND, Rescuer.OPERATION, url(name), "did not exist then");
     }
-    return versions.read(version, offset);
+    if (failed.containsKey(name)) {
+      throw failed.get(name);
+    }
+    try {
+      return versions.read(version, offset);
+    } catch (E2dException e) {
+      failed.put(name, unreadable(name, e));
+      throw failed.get(name);
+    }
+  }
+
+  /**
+   * Returns the error for one version that cannot be read. It has the ID, which is needed to
+   * restore the version from an archive.
+   *
+   * @throws E2dException UNREACHABLE or CANCELLED if the failure is not limited to that version
+   */
+  E2dException unreadable(String name, E2dException cause) throws E2dException {
+    if (cause.code() == ErrorCode.CANCELLED || Thread.currentThread().isInterrupted()) {
+      throw withCode(ErrorCode.CANCELLED, cause, "");
+    }
+    try {
+      store.list(name);
+    } catch (E2dException e) {
+      throw withCode(ErrorCode.UNREACHABLE, e, "");
+    }
+    return withCode(ErrorCode.STORAGE_UNUSABLE, cause, " (version " + objects.get(name).id() + ")");
+  }
+
+  private static E2dException withCode(ErrorCode code, E2dException e, String suffix) {
+    return new E2dException(code, Rescuer.OPERATION, e.subject(), e.getMessage() + suffix, e);
   }
 
   /** The store itself is closed by whoever has opened it. */

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.rescue;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -8,7 +9,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -50,7 +50,7 @@ public record Rescuer(
           source.oldVersions().orElseThrow(() -> refused(source, StoreCheck.LACKING));
       List<String> doubts = new ArrayList<>();
       Optional<Duration> kept = keptFor(source, versions, doubts::add);
-      requireEmpty(there, source);
+      RescueTarget target = RescueTarget.open(there, source, time);
       progress.accept("listing the versions of " + source.url(source.newest()));
       PastStore then = past(source, versions, time);
       Catalog past = new Catalog(then, new CatalogCache());
@@ -58,13 +58,16 @@ public record Rescuer(
       Optional<String> expiry =
           kept.filter(age -> time.isBefore(clock.instant().minus(age)))
               .map(age -> "the store lets old versions expire after " + StoreCheck.days(age));
-      requireKey(past, listing.best().orElseThrow(() -> nothing(then, time, expiry)));
+      if (listing.best().isEmpty()) {
+        throw nothing(then, time, expiry);
+      }
+      requireReadableBackup(then, listing);
       expiry.ifPresent(why -> doubts.add(why + ", so a part of what it held then may be missing"));
       if (past.lastPublished().flatMap(listing::entry).isEmpty()) {
         doubts.add(
             "the backup that was the newest then may be missing, because its versions are gone, or versioning was off or suspended");
       }
-      return new HistoryCopy(past, there, reader, chunks, clock, progress)
+      return new HistoryCopy(then, target, reader, chunks, clock, progress)
           .run(listing, time, to, doubts);
     }
   }
@@ -102,34 +105,6 @@ public record Rescuer(
     return retention.get().age();
   }
 
-  /** A source in which everything was deleted looks empty too, and its URL can be spelt anew. */
-  private static void requireEmpty(Catalog there, Store source) throws E2dException {
-    Store target = there.store();
-    String name = target.newest();
-    if (there.url().equals(source.url(source.newest()))) {
-      throw refused(target, "is the store that is read; name a new one with --to");
-    }
-    AtomicBoolean used =
-        new AtomicBoolean(
-            target.list(name).stream()
-                .anyMatch(o -> o.name().equals(name) || isBelow(name, o.name())));
-    Optional<OldVersions> versions = target.oldVersions();
-    if (place(target).equals(place(source)) && versions.isPresent()) {
-      versions.get().list(there.names().folder(), version -> used.set(true));
-    }
-    if (used.get()) {
-      throw refused(target, "is not empty; name a new store with --to");
-    }
-  }
-
-  private static boolean isBelow(String newest, String name) {
-    return name.startsWith(newest + ".") && name.indexOf('/', newest.length()) > 0;
-  }
-
-  private static String place(Store store) {
-    return store.url(store.newest()).split("\\?", 2)[0];
-  }
-
   /**
    * Leaves out the heartbeats for standbys, which have most of the versions. The record of a
    * takeover stays, because it keeps a former primary from taking writes.
@@ -149,12 +124,22 @@ public record Rescuer(
     return past;
   }
 
-  private void requireKey(Catalog past, Entry newest) throws E2dException {
-    try {
-      reader.requireKey(past.store(), newest);
-    } catch (E2dException e) {
-      throw Restore.askingForKeyFlag(e);
+  /** Checks the key too. A missing permission is one error, and not one for each object. */
+  private void requireReadableBackup(PastStore past, Listing listing) throws E2dException {
+    List<E2dException> failures = new ArrayList<>();
+    for (Entry backup : listing.bestFirst()) {
+      try {
+        reader.requireKey(past, backup);
+        past.read(backup.object(), 0).close();
+        return;
+      } catch (IOException e) {
+        throw Failures.of(OPERATION, past.url(backup.object()), e);
+      } catch (E2dException e) {
+        Failures.rethrowUnless(Restore.askingForKeyFlag(e), ErrorCode.STORAGE_UNUSABLE);
+        failures.add(e);
+      }
     }
+    throw failures.get(0);
   }
 
   private static E2dException nothing(PastStore past, Instant time, Optional<String> expiry) {
@@ -170,7 +155,7 @@ public record Rescuer(
                 HumanText.time(past.oldest().get())));
   }
 
-  private static E2dException refused(Store store, String why) {
+  static E2dException refused(Store store, String why) {
     String url = store.url(store.newest());
     return Failures.about(ErrorCode.PRECONDITION_FAILED, OPERATION, url, why);
   }

@@ -1,11 +1,7 @@
 package sh.crit.e2d.snapshot.internal.rescue;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -20,22 +16,26 @@ import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.Stores;
-import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.OldVersions;
 import sh.crit.e2d.spi.storage.OldVersions.Erasure;
 import sh.crit.e2d.spi.storage.OldVersions.Retention;
 import sh.crit.e2d.spi.storage.Store;
-import sh.crit.e2d.spi.storage.Upload;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
+import sh.crit.e2d.spi.storage.StoreDiagnostics.Billing;
+import sh.crit.e2d.spi.storage.StoreDiagnostics.Warning;
+import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Tries a store with an object of its own, and finds out whether backups there would outlive
- * somebody who has this node's credentials. Safe for several threads.
+ * Tests a store's server, reviews the settings of its bucket, and finds out whether backups there
+ * would outlive somebody who has this node's credentials. Safe for several threads.
  *
  * @param stores as for the {@link Rescuer}
  */
-public record StoreCheck(String url, Stores stores, IntSupplier random) {
+public record StoreCheck(
+    BackupSettings settings, Stores stores, InstantSource clock, IntSupplier random) {
   static final String LACKING = "e2d cannot read old versions in this kind of store";
 
   /** Another node's doctor waits for 25 seconds. */
@@ -43,13 +43,14 @@ public record StoreCheck(String url, Stores stores, IntSupplier random) {
 
   private static final String STORE = "store";
   private static final String VERSIONS = "versions";
+  private static final String LIFECYCLE = "lifecycle";
   private static final String MANUAL = "docs/operate/versions.md of the manual";
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#check}. */
   public List<Finding> findings(String node) {
     FutureTask<List<Finding>> trial = new FutureTask<>(() -> tried(node));
     DaemonThreads.start("e2d-store-check", trial);
-    String problem = url + " does not answer within " + TIMEOUT.toSeconds() + " s";
+    String problem = settings.url() + " does not answer within " + TIMEOUT.toSeconds() + " s";
     try {
       return trial.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
@@ -60,58 +61,77 @@ public record StoreCheck(String url, Stores stores, IntSupplier random) {
       trial.cancel(true);
       Thread.currentThread().interrupt();
     }
-    String[] parts = problem.split("; ", 2);
-    String remedy = parts.length > 1 ? parts[1] : "check the store, the network and the proxy";
-    return List.of(new Finding(node, STORE, Result.FAILED, parts[0], remedy));
+    CheckFindings findings = new CheckFindings(node);
+    findings.addError(STORE, Result.FAILED, problem);
+    return findings.all();
   }
 
   private List<Finding> tried(String node) throws E2dException {
-    try (Store store = stores.open(url)) {
-      store.list(new BackupObjectNames(store.newest()).folder());
+    CheckFindings findings = new CheckFindings(node);
+    try (Store store = stores.open(settings.url())) {
+      BackupObjectNames names = new BackupObjectNames(store.newest());
+      List<StoredObject> backups =
+          store.list(names.folder()).stream()
+              .filter(o -> names.idOfObject(o.name()).isPresent())
+              .toList();
       // A write would mark a directory as used, and root's files would shut the service out.
-      if (url.startsWith("file:")) {
-        return List.of(
-            new Finding(node, STORE, Result.PASSED, url + " can be read; " + LACKING, ""));
+      if (settings.isFolder()) {
+        findings.pass(STORE, settings.url() + " can be read; " + LACKING);
+      } else {
+        probe(node, store, findings);
+        reviewBucket(store, backups, findings);
       }
-      String probe = "%s.check-%08x".formatted(store.newest(), random.getAsInt());
-      writeAndRead(store, probe);
-      Optional<OldVersions> versions = store.oldVersions();
-      String works = url + " can be listed, written, read and deleted from";
-      if (versions.isEmpty()) {
-        store.delete(probe);
-        return List.of(new Finding(node, STORE, Result.PASSED, works + "; " + LACKING, ""));
+    }
+    return findings.all();
+  }
+
+  private void probe(String node, Store store, CheckFindings findings) throws E2dException {
+    Optional<OldVersions> versions = store.oldVersions();
+    try (ServerProbe probe = new ServerProbe(store, random.getAsInt())) {
+      probe.writeAndRead();
+      String works = settings.url() + " can be listed, written, read and deleted from";
+      findings.pass(STORE, versions.isPresent() ? works : works + "; " + LACKING);
+      try {
+        probe.checkConditions(findings);
+      } catch (E2dException e) {
+        findings.addError("conditions", Result.UNCHECKED, e.getMessage());
       }
-      Erasure erasure = versions.get().erase(probe);
-      if (erasure != Erasure.ERASED) {
-        store.delete(probe);
+      store.diagnostics().ifPresent(diagnostics -> probe.checkPaging(diagnostics, findings));
+      if (versions.isPresent()) {
+        Erasure erasure = probe.erase(versions.get());
+        findings.add(judge(node, versions.get(), erasure));
+        if (erasure == Erasure.UNRELIABLE) {
+          findings.add(
+              warning(
+                  node,
+                  "on this server they guard only against mistakes, because a node can get around its policy",
+                  "keep a copy that no node can write"));
+        }
       }
-      List<Finding> findings = new ArrayList<>();
-      findings.add(new Finding(node, STORE, Result.PASSED, works, ""));
-      findings.add(judge(node, versions.get(), erasure));
-      if (erasure == Erasure.UNRELIABLE) {
-        findings.add(
-            warning(
-                node,
-                "on this server they guard only against mistakes, because a node can get around its policy",
-                "keep a copy that no node can write"));
-      }
-      return findings;
     }
   }
 
-  private static void writeAndRead(Store store, String probe) throws E2dException {
-    byte[] content = "written by e2d doctor\n".getBytes(StandardCharsets.UTF_8);
-    String url = store.url(probe);
-    try (Upload upload = store.write(probe)) {
-      upload.stream().write(content);
-      upload.complete(Condition.ABSENT);
-      try (InputStream in = store.read(probe, 0)) {
-        if (!Arrays.equals(content, in.readNBytes(content.length + 1))) {
-          throw new IOException("it returns other bytes than were written");
+  /** Backups work without access to the bucket's settings, so an error here is no failure. */
+  private void reviewBucket(Store store, List<StoredObject> backups, CheckFindings findings) {
+    BackupCost cost = BackupCost.of(settings.auto(), settings.interval(), backups, clock.instant());
+    Optional<StoreDiagnostics> diagnostics = store.diagnostics();
+    try {
+      if (diagnostics.isPresent()) {
+        diagnostics.get().billing().ifPresent(billing -> cost.check(billing, findings));
+        for (Warning warning : diagnostics.get().lifecycleWarnings()) {
+          findings.add(LIFECYCLE, Result.WARNING, warning.detail(), warning.remedy());
         }
       }
-    } catch (IOException e) {
-      throw Failures.ofStore("snapshot.check", url, "cannot be written and read", e);
+      if (store.oldVersions().isPresent()) {
+        store
+            .oldVersions()
+            .get()
+            .retention()
+            .flatMap(Retention::age)
+            .ifPresent(age -> cost.check(new Billing(age, "old versions"), findings));
+      }
+    } catch (E2dException e) {
+      findings.addError(LIFECYCLE, Result.UNCHECKED, e.getMessage());
     }
   }
 

@@ -69,6 +69,14 @@ final class StateChooser {
     if (listing.nothing()) {
       return Optional.empty();
     }
+    String marker = catalog.names().rescueMarker();
+    if (!listing.broken().isEmpty() && catalog.store().find(marker).isPresent()) {
+      throw Failures.about(
+          ErrorCode.PRECONDITION_FAILED,
+          OPERATION,
+          catalog.store().url(marker),
+          "the rescue into this store is incomplete; repeat it, or delete this object to accept the loss");
+    }
     List<String> reasons = new ArrayList<>();
     for (Entry entry : entries) {
       String reason = unusable.get(entry.id());

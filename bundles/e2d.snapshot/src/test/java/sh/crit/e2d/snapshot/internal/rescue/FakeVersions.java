@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.rescue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.OldVersions;
 
 /** Versions that a test adds one by one, or takes from a directory. */
@@ -24,6 +28,10 @@ final class FakeVersions implements OldVersions {
   Optional<Retention> retention =
       Optional.of(new Retention(Optional.of(Duration.ofDays(30)), true));
   Erasure erasure = Erasure.REFUSED;
+  Predicate<String> unreadable = name -> false;
+
+  /** How an unreadable version fails; null for a download that breaks. */
+  ErrorCode failure = ErrorCode.STORAGE_UNUSABLE;
 
   /** Null stands for a deletion. */
   Version add(String name, Instant time, byte[] content) {
@@ -58,7 +66,13 @@ final class FakeVersions implements OldVersions {
   }
 
   @Override
-  public InputStream read(Version version, long offset) {
+  public InputStream read(Version version, long offset) throws E2dException {
+    if (unreadable.test(version.name())) {
+      if (failure == null) {
+        return new PipedInputStream();
+      }
+      throw new E2dException(failure, "store", version.name(), version.name() + ": is archived");
+    }
     byte[] content = contents.get(version.id());
     return new ByteArrayInputStream(content, (int) offset, content.length);
   }

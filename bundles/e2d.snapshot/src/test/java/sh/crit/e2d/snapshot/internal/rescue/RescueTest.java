@@ -14,21 +14,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.DoctorView.Finding;
-import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.api.service.RescueView;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
-import sh.crit.e2d.spi.storage.OldVersions.Erasure;
-import sh.crit.e2d.spi.storage.OldVersions.Retention;
 
 /** An intruder has deleted two backups and stored a third. */
 class RescueTest {
@@ -108,19 +111,24 @@ class RescueTest {
 
   /** Whichever call is the last, a restore finds the newest backup or none. */
   @Test
-  void anInterruptedCopyNeverOffersAnOlderState() throws Exception {
+  void anInterruptedCopyNeverOffersAnOlderStateAndIsResumed() throws Exception {
     bench.faults.forGood = true;
-    for (int calls = 1; !Files.exists(target); calls++) {
+    for (int calls = 1; ; calls++) {
       FileTree.delete(target.getParent());
       bench.faults.failsAt = bench.faults.calls.size() + calls;
       try {
         rescue(before);
+        return;
       } catch (E2dException e) {
         Path history = dir.resolve("new/other.snapshot.history");
         assertTrue(
             Files.notExists(history.resolve(older + ".json"))
                 || Files.exists(history.resolve(newer + ".json")),
             e::toString);
+        bench.faults.failsAt = Integer.MAX_VALUE;
+        if (!copied().nothing()) {
+          assertResumes();
+        }
       }
       assertTrue(calls < 500, "the copy never ends");
     }
@@ -151,36 +159,90 @@ class RescueTest {
     assertRefused("is the store that is read", before);
   }
 
+  private Listing copied() throws E2dException {
+    try (Catalog catalog =
+        new Catalog(bench.stores.open(target.toUri().toString()), new CatalogCache())) {
+      return catalog.listing();
+    }
+  }
+
+  private void assertResumes() throws Exception {
+    assertTrue(copied().broken().toString().contains("rescue into this store is incomplete"));
+    RescueView view = rescue(before);
+    assertEquals(List.of(), view.problems());
+    assertEquals(List.of(), copied().broken());
+    assertEquals(List.of(newer, older), view.backups().stream().map(BackupView::id).toList());
+    assertEquals(-1, Files.mismatch(target, Path.of(URI.create(view.backups().get(0).url()))));
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "REFUSED, 30, true, PASSED, kept for 30 days",
-    "REFUSED, 30, false, WARNING, delete markers for ever",
-    "REFUSED, 0, true, WARNING, by their number",
-    "REFUSED, , true, WARNING, kept for ever",
-    "ERASED, 30, true, WARNING, this node can delete them",
-    "UNVERSIONED, , false, WARNING, off or suspended"
+    ".db, STORAGE_UNUSABLE",
+    ".db, NOT_FOUND",
+    ".db,",
+    ".json, UNREACHABLE",
+    "., STORAGE_UNUSABLE"
   })
-  void theCheckTellsWhetherVersionsAreKept(
-      Erasure erasure, Integer days, boolean markers, Result result, String words) {
-    versions.erasure = erasure;
-    versions.retention =
-        Optional.of(new Retention(Optional.ofNullable(days).map(Duration::ofDays), markers));
+  void anUnreadableObjectIsReportedUntilItIsCopied(String suffix, ErrorCode failure)
+      throws Exception {
+    versions.unreadable = name -> name.contains(newer + suffix);
+    versions.failure = failure;
+    for (int run = 0; run < 2; run++) {
+      RescueView view = rescue(before);
+      assertEquals(suffix.equals(".json") ? newer : older, view.state());
+      assertTrue(
+          view.problems().toString().matches(".*[(]version v.*the copy lacks.*"), view::toString);
+    }
 
-    List<Finding> findings = node.service().check("n1");
-
-    assertEquals(List.of(Result.PASSED, result), findings.stream().map(Finding::result).toList());
-    assertTrue(findings.get(1).detail().contains(words), findings::toString);
+    // What the first run has copied is not read again.
+    versions.unreadable = name -> name.contains(older + ".db");
+    assertResumes();
   }
 
   @Test
-  void theCheckLeavesNothingBehindAndFailsWhereNothingCanBeWritten() throws Exception {
-    Map<String, String> files = bench.files();
-    node.service().check("n1");
-    assertEquals(files, bench.files());
+  void anUnreadableNoteAboutUsersStillPreventsAnAutomaticRestore() throws Exception {
+    versions.add(
+        Bench.NEWEST + ".history/" + newer + ".users", before.minusSeconds(1), new byte[9]);
+    versions.unreadable = name -> name.endsWith(".users");
+    rescue(before);
 
-    bench.faults.readOnly = true;
-    assertEquals(
-        List.of(Result.FAILED), node.service().check("n1").stream().map(Finding::result).toList());
+    try (Catalog catalog =
+        new Catalog(bench.stores.open(target.toUri().toString()), new CatalogCache())) {
+      assertTrue(
+          UserChanges.after(
+                  catalog, copied(), copied().best().orElseThrow(), Set.of(), Optional.empty())
+              .isPresent());
+    }
+  }
+
+  @Test
+  void nodesDoNotRestoreFromAnIncompleteRescue() throws Exception {
+    Path marker = Files.writeString(bench.history().resolve("incomplete-rescue.unread"), "");
+    String refusal =
+        assertThrows(E2dException.class, () -> bench.node().offers().newest()).getMessage();
+    assertTrue(refusal.contains("rescue into this store is incomplete"), refusal);
+
+    Files.delete(marker);
+    assertTrue(bench.node().offers().newest().isPresent());
+  }
+
+  @Test
+  void nothingIsWrittenIfNoBackupCanBeRead() {
+    versions.unreadable = name -> true;
+    assertRefused("is archived", before);
+  }
+
+  @Test
+  void onlyTheSameRescueResumesAndOnlyInAnUnusedStore() throws Exception {
+    versions.unreadable = name -> name.contains(older + ".db");
+    rescue(before);
+    String otherTime =
+        assertThrows(E2dException.class, () -> rescue(before.plusSeconds(1))).getMessage();
+    assertTrue(otherTime.contains("--at " + HumanText.time(before)), otherTime);
+
+    Files.writeString(dir.resolve("new/other.snapshot.history/owner.json"), "a new owner");
+    String used = assertThrows(E2dException.class, () -> rescue(before)).getMessage();
+    assertTrue(used.contains("owner.json does not match the source"), used);
   }
 
   @Test

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.ObjectLink;
 import sh.crit.e2d.spi.storage.OldVersions;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
@@ -49,6 +51,11 @@ public final class FaultyStore implements Store {
 
     /** The old versions of each store, by the name of its newest object. */
     public Map<String, OldVersions> versions = Map.of();
+
+    public Optional<StoreDiagnostics> diagnostics = Optional.empty();
+
+    /** What the server makes of the condition of an upload. */
+    public Function<Condition, Condition> conditions = Function.identity();
 
     /** Whether lists are empty, whatever was written. */
     public boolean listsNothing;
@@ -111,6 +118,11 @@ public final class FaultyStore implements Store {
   @Override
   public Optional<OldVersions> oldVersions() {
     return Optional.ofNullable(plan.versions.get(newest()));
+  }
+
+  @Override
+  public Optional<StoreDiagnostics> diagnostics() {
+    return plan.diagnostics;
   }
 
   private interface Call<T> {
@@ -192,7 +204,7 @@ public final class FaultyStore implements Store {
 
       @Override
       public StoredObject complete(Condition condition) throws E2dException {
-        return call("complete " + name, () -> upload.complete(condition));
+        return call("complete " + name, () -> upload.complete(plan.conditions.apply(condition)));
       }
 
       @Override

@@ -5,11 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.storage.s3.internal.S3Paging.Cursor;
+import sh.crit.e2d.storage.s3.internal.S3Paging.Page;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 /**
@@ -36,7 +39,7 @@ final class AbandonedParts {
       return;
     }
     try {
-      for (MultipartUpload upload : bucket.call(key, this::old)) {
+      for (MultipartUpload upload : old(key)) {
         bucket.call(
             key,
             s3 ->
@@ -51,12 +54,16 @@ final class AbandonedParts {
       if (!(e.getCause() instanceof AwsServiceException)) {
         throw e;
       }
-      if (bucket.shared().first("cannot list uploads for " + newest)) {
-        LOG.warn(
-            "parts of killed writers are not removed, so let a lifecycle rule of the bucket"
-                + " remove incomplete uploads: {}",
-            e.getMessage());
-      }
+      warnOnce(e);
+    }
+  }
+
+  private void warnOnce(E2dException e) {
+    if (bucket.shared().first("cannot list uploads for " + bucket.location().url(newest()))) {
+      LOG.warn(
+          "parts of killed writers are not removed, so let a lifecycle rule of the bucket"
+              + " remove incomplete uploads: {}",
+          e.getMessage());
     }
   }
 
@@ -64,15 +71,36 @@ final class AbandonedParts {
     return bucket.location().folder() + bucket.location().newest();
   }
 
-  private List<MultipartUpload> old(S3Client s3) {
+  private List<MultipartUpload> old(String key) throws E2dException {
     String newest = newest();
     Instant before = clock.instant().minus(OLD);
     List<MultipartUpload> found = new ArrayList<>();
-    s3.listMultipartUploadsPaginator(r -> r.bucket(bucket.name()).prefix(newest)).uploads().stream()
+    if (!S3Paging.<MultipartUpload>readAll(from -> page(key, from), found::addAll)) {
+      warnOnce(S3Paging.incomplete(bucket.location(), newest));
+    }
+    return found.stream()
         .filter(u -> ours(u.key(), newest))
         .filter(u -> u.initiated() != null && u.initiated().isBefore(before))
-        .forEach(found::add);
-    return found;
+        .toList();
+  }
+
+  private Page<MultipartUpload> page(String key, Cursor from) throws E2dException {
+    ListMultipartUploadsResponse page =
+        bucket.call(
+            key,
+            s3 ->
+                s3.listMultipartUploads(
+                    r ->
+                        r.bucket(bucket.name())
+                            .prefix(newest())
+                            .keyMarker(from.marker())
+                            .uploadIdMarker(from.id())));
+    Optional<Cursor> last =
+        S3Paging.last(page.uploads()).map(u -> new Cursor(u.key(), u.uploadId()));
+    return new Page<>(
+        page.uploads(),
+        Boolean.TRUE.equals(page.isTruncated()),
+        new Cursor(page.nextKeyMarker(), page.nextUploadIdMarker()).orAfter(last));
   }
 
   private static boolean ours(String key, String newest) {

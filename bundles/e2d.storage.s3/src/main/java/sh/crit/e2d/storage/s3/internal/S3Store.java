@@ -2,9 +2,6 @@ package sh.crit.e2d.storage.s3.internal;
 
 import java.io.InputStream;
 import java.time.Clock;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,15 +11,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.ObjectLink;
-import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.OldVersions;
 import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.EncodingType;
-import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** The objects in one folder of a bucket. An object's version is its entity tag. */
 final class S3Store implements Store {
@@ -82,31 +76,7 @@ final class S3Store implements Store {
 
   @Override
   public List<StoredObject> list(String prefix) throws E2dException {
-    String keys = location.folder() + prefix;
-    List<StoredObject> objects = new ArrayList<>(bucket.call(keys, s3 -> objects(s3, keys)));
-    objects.sort(Comparator.comparing(StoredObject::name));
-    return objects;
-  }
-
-  /** Without the encoding, one name with a control character would make its page unreadable. */
-  private List<StoredObject> objects(S3Client s3, String keys) {
-    return s3
-        .listObjectsV2Paginator(
-            r -> r.bucket(bucket.name()).prefix(keys).encodingType(EncodingType.URL))
-        .contents()
-        .stream()
-        .filter(o -> ObjectNames.valid(o.key().substring(location.folder().length())))
-        .map(this::object)
-        .toList();
-  }
-
-  private StoredObject object(S3Object found) {
-    return new StoredObject(
-        found.key().substring(location.folder().length()),
-        found.size(),
-        // A list has more precise times than the answer that find uses.
-        found.lastModified().truncatedTo(ChronoUnit.SECONDS),
-        S3Bucket.version(found.eTag(), found.lastModified()));
+    return new S3Listing(bucket, prefix, S3Paging.PAGE_SIZE).objects();
   }
 
   @Override
@@ -162,6 +132,11 @@ final class S3Store implements Store {
   @Override
   public Optional<OldVersions> oldVersions() {
     return Optional.of(new S3Versions(bucket));
+  }
+
+  @Override
+  public Optional<StoreDiagnostics> diagnostics() {
+    return Optional.of(new S3Diagnostics(bucket));
   }
 
   @Override

@@ -14,6 +14,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.OldVersions;
+import sh.crit.e2d.storage.s3.internal.S3Paging.Cursor;
+import sh.crit.e2d.storage.s3.internal.S3Paging.Page;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
@@ -33,39 +35,44 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
   @Override
   public void list(String prefix, Consumer<Version> each) throws E2dException {
     String keys = bucket.location().folder() + prefix;
+    Consumer<List<Version>> valid =
+        page -> page.stream().filter(v -> ObjectNames.valid(v.name())).forEach(each);
+    if (!S3Paging.readAll(from -> page(keys, from), valid)) {
+      throw S3Paging.incomplete(bucket.location(), keys);
+    }
+  }
+
+  private Page<Version> page(String keys, Cursor from) throws E2dException {
     ListObjectVersionsRequest request =
         ListObjectVersionsRequest.builder()
             .bucket(bucket.name())
             .prefix(keys)
             .encodingType(EncodingType.URL)
+            .keyMarker(from.marker())
+            .versionIdMarker(from.id())
             .build();
-    while (request != null) {
-      ListObjectVersionsRequest next = request;
-      ListObjectVersionsResponse page =
-          call(keys, "s3:ListBucketVersions", s3 -> s3.listObjectVersions(next));
-      versions(page).forEach(each);
-      // A page may end among the versions of one key.
-      request =
-          Boolean.TRUE.equals(page.isTruncated())
-              ? next.copy(
-                  r ->
-                      r.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker()))
-              : null;
-      if (next.equals(request)) {
-        throw unusable(keys, "the server repeats a page of its list of versions", null);
-      }
-    }
+    ListObjectVersionsResponse page =
+        call(keys, "s3:ListBucketVersions", s3 -> s3.listObjectVersions(request));
+    List<Version> versions = versions(page);
+    Optional<Cursor> last =
+        S3Paging.last(versions).map(v -> new Cursor(bucket.location().folder() + v.name(), v.id()));
+    return new Page<>(
+        versions,
+        S3Paging.isTruncated(page.isTruncated(), page.name(), versions.size(), page.maxKeys()),
+        new Cursor(page.nextKeyMarker(), page.nextVersionIdMarker()).orAfter(last));
   }
 
   /** The SDK separates versions from deletions, and a stable sort brings them together again. */
-  private Stream<Version> versions(ListObjectVersionsResponse page) {
+  private List<Version> versions(ListObjectVersionsResponse page) {
     return Stream.concat(
             page.versions().stream()
                 .map(v -> version(v.key(), v.versionId(), v.lastModified(), v.size(), false)),
             page.deleteMarkers().stream()
                 .map(m -> version(m.key(), m.versionId(), m.lastModified(), 0, true)))
-        .filter(version -> ObjectNames.valid(version.name()))
-        .sorted(Comparator.comparing(Version::name));
+        .sorted(
+            Comparator.comparing(Version::name)
+                .thenComparing(Version::time, Comparator.reverseOrder()))
+        .toList();
   }
 
   private Version version(String key, String id, Instant time, long size, boolean deletion) {
@@ -103,7 +110,7 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
     if (status == null) {
       return Optional.empty();
     }
-    List<LifecycleRule> rules = rules(key).stream().filter(rule -> covers(rule, key)).toList();
+    List<LifecycleRule> rules = rules();
     return Optional.of(
         new Retention(
             rules.stream()
@@ -119,13 +126,18 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
                 .anyMatch(e -> e != null && Boolean.TRUE.equals(e.expiredObjectDeleteMarker()))));
   }
 
-  private List<LifecycleRule> rules(String key) throws E2dException {
+  /** Returns the lifecycle rules that apply to the backups. */
+  List<LifecycleRule> rules() throws E2dException {
+    String key = bucket.location().key(bucket.location().newest());
     try {
       return call(
               key,
               "s3:GetLifecycleConfiguration",
               s3 -> s3.getBucketLifecycleConfiguration(r -> r.bucket(bucket.name())))
-          .rules();
+          .rules()
+          .stream()
+          .filter(rule -> covers(rule, key))
+          .toList();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.NOT_FOUND || Conditions.isUnknown(e)) {
         return List.of();

@@ -19,6 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** A fake S3 server that differs from Amazon's in the documented ways of other stores. */
 final class OtherStore implements AutoCloseable {
@@ -51,6 +53,9 @@ final class OtherStore implements AutoCloseable {
 
   /** The HTTP status for a list of uploads, 200 for success. */
   volatile int listing = 200;
+
+  /** The XML for a listing or a setting of the bucket, by the parameters of the request. */
+  volatile Function<Map<String, String>, String> bucket = query -> "<R/>";
 
   /** How often the completion of an upload will fail after the answer has begun. */
   final AtomicInteger late = new AtomicInteger();
@@ -98,7 +103,8 @@ final class OtherStore implements AutoCloseable {
     return switch (exchange.getRequestMethod()) {
       case "POST" -> query.startsWith("uploads") ? "Begin" : "CompleteMultipartUpload";
       case "PUT" -> query.contains("partNumber") ? "Part" : "PutObject";
-      case "GET" -> query.startsWith("uploads") ? "Uploads" : "GetObject";
+      case "GET" ->
+          exchange.getRequestURI().getPath().matches("/bucket/?") ? "GetBucket" : "GetObject";
       default -> exchange.getRequestMethod();
     };
   }
@@ -108,9 +114,9 @@ final class OtherStore implements AutoCloseable {
     String key = exchange.getRequestURI().getPath();
     String writer = exchange.getRequestHeaders().getFirst("x-amz-meta-e2d-writer");
     switch (operation) {
-      case "Uploads" -> {
+      case "GetBucket" -> {
         if (listing == 200) {
-          text(exchange, operation, 200, "<ListMultipartUploadsResult/>");
+          text(exchange, operation, 200, bucket.apply(query(exchange)));
         } else {
           error(exchange, operation, listing, listing == 403 ? "AccessDenied" : "NotImplemented");
         }
@@ -121,7 +127,7 @@ final class OtherStore implements AutoCloseable {
         text(exchange, operation, 200, "<R><UploadId>one</UploadId></R>");
       }
       case "Part" -> {
-        parts.put(number(exchange), body);
+        parts.put(Integer.valueOf(query(exchange).get("partNumber")), body);
         exchange.getResponseHeaders().add("ETag", "\"part\"");
         text(exchange, operation, 200, "");
       }
@@ -136,12 +142,10 @@ final class OtherStore implements AutoCloseable {
     return "\"" + tags.incrementAndGet() + "\"";
   }
 
-  private static int number(HttpExchange exchange) {
-    return Arrays.stream(exchange.getRequestURI().getRawQuery().split("&"))
-        .filter(pair -> pair.startsWith("partNumber="))
-        .mapToInt(pair -> Integer.parseInt(pair.substring("partNumber=".length())))
-        .findFirst()
-        .orElseThrow();
+  private static Map<String, String> query(HttpExchange exchange) {
+    return Arrays.stream(exchange.getRequestURI().getQuery().split("&"))
+        .map(pair -> pair.split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[pair.length - 1]));
   }
 
   private void complete(HttpExchange exchange, String key) throws IOException {

@@ -12,22 +12,29 @@ import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.http.Proxies;
 import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.OldVersions;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
@@ -35,6 +42,14 @@ import sh.crit.e2d.spi.storage.Upload;
 @Tag("long")
 class OtherStoresTest {
   private static final int PART = 1 << 10;
+  private static final List<String> FIVE = List.of("1", "2", "3", "4", "5");
+  private static final String FIELDS =
+      "<Size>1</Size><LastModified>2020-01-01T00:00:00Z</LastModified>";
+  private static final String OBJECT = "<Contents><Key>#</Key>" + FIELDS + "</Contents>";
+  private static final String VERSION =
+      "<Version><Key>a</Key><VersionId>#</VersionId>" + FIELDS + "</Version>";
+  private static final String UPLOAD =
+      "<Upload><Key>a</Key><UploadId>#</UploadId><Initiated>2020-01-01T00:00:00Z</Initiated></Upload>";
 
   private final S3Connection shared = new S3Connection(new Proxies(Map.of()));
   private final Logger logger = (Logger) LoggerFactory.getLogger("sh.crit.e2d.storage.s3");
@@ -236,5 +251,129 @@ class OtherStoresTest {
       assertTrue(store.find("a").isEmpty());
     }
     assertTrue(server.answered.contains("HEAD 404"), server.answered.toString());
+  }
+
+  /** Returns two of the entries 1 to 5. */
+  private static String page(String entry, String after, String next) {
+    int first = Integer.parseInt(after) + 1;
+    String entries =
+        IntStream.rangeClosed(first, Math.min(first + 1, 5))
+            .mapToObj(i -> entry.replace("#", "" + i))
+            .collect(Collectors.joining());
+    return "<R><IsTruncated>%s</IsTruncated>%s%s</R>".formatted(first < 4, entries, next);
+  }
+
+  private static void assertIncomplete(Executable listing) {
+    E2dException e = assertThrows(E2dException.class, listing);
+    assertTrue(e.getMessage().contains("the listing is incomplete"), e.getMessage());
+  }
+
+  /** The server ignores start-after, and its token is missing, constant, or new each time. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "same", "new#"})
+  void objectsAreListedByMarkerOrNotAtAll(String token) throws Exception {
+    String next = "<NextContinuationToken>" + token + "</NextContinuationToken>";
+    try (S3Store store = open()) {
+      server.bucket =
+          query ->
+              page(
+                  OBJECT,
+                  query.getOrDefault("marker", "0"),
+                  next.replace("#", "" + server.answered.size()));
+      assertEquals(FIVE, store.list("").stream().map(StoredObject::name).toList());
+
+      server.bucket = query -> page(OBJECT, "0", next.replace("#", "" + server.answered.size()));
+      assertIncomplete(() -> store.list(""));
+    }
+  }
+
+  @Test
+  void anEmptyPageWithATokenIsFollowed() throws Exception {
+    server.bucket =
+        query ->
+            query.containsKey("continuation-token")
+                ? page(OBJECT, "4", "")
+                : page("", "0", "<NextContinuationToken>t</NextContinuationToken>");
+    try (S3Store store = open()) {
+      assertEquals(1, store.list("").size());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "<html/>", "<R><IsTruncated>true</IsTruncated></R>"})
+  void anInvalidListingIsNotAnEmptyOne(String body) throws Exception {
+    server.bucket = query -> body;
+    try (S3Store store = open()) {
+      assertIncomplete(() -> store.list(""));
+      assertIncomplete(() -> store.oldVersions().orElseThrow().list("", version -> {}));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "<NextKeyMarker>a</NextKeyMarker>"})
+  void versionsAreListedAfterTheLastOneOrNotAtAll(String next) throws Exception {
+    List<String> ids = new ArrayList<>();
+    try (S3Store store = open()) {
+      OldVersions versions = store.oldVersions().orElseThrow();
+      server.bucket =
+          query ->
+              page(
+                  VERSION,
+                  query.getOrDefault(
+                      "version-id-marker", query.containsKey("key-marker") ? "5" : "0"),
+                  next);
+      versions.list("", version -> ids.add(version.id()));
+      assertEquals(FIVE, ids);
+
+      server.bucket =
+          query -> page(VERSION, "2".equals(query.get("version-id-marker")) ? "2" : "0", next);
+      assertIncomplete(() -> versions.list("", version -> {}));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"upload-id-marker, 5, 0", "none, 2, 1"})
+  void aTruncatedListOfUploadsNeverStopsABackup(String honoured, int aborted, int warned)
+      throws Exception {
+    server.bucket = query -> page(UPLOAD, query.getOrDefault(honoured, "0"), "");
+
+    put("a", new byte[1], Condition.ABSENT);
+
+    assertEquals(aborted, Collections.frequency(server.answered, "DELETE 204"));
+    assertEquals(warned, warnings().size());
+  }
+
+  @Test
+  void theCheckFindsConditionsThatTheServerDoesNotEnforce() throws Exception {
+    put("a", new byte[1], Condition.ABSENT);
+    try (S3Store store = open()) {
+      StoreDiagnostics diagnostics = store.diagnostics().orElseThrow();
+      assertEquals(List.of(), diagnostics.tryFalseConditions("a"));
+      server.ignoresConditions = true;
+      assertEquals(List.of("If-None-Match", "If-Match"), diagnostics.tryFalseConditions("a"));
+      server.withoutConditions = Set.of("PutObject");
+      assertEquals(List.of("If-None-Match", "If-Match"), diagnostics.tryFalseConditions("a"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, NoncurrentVersionTransition, StorageClass, GLACIER, a rescue cannot read",
+    "a, Transition, StorageClass, DEEP_ARCHIVE, a restore cannot read",
+    "a, Expiration, Days, 90, even the newest",
+    "a, Expiration, ExpiredObjectDeleteMarker, true, []",
+    "a, Transition, StorageClass, GLACIER_IR, []",
+    "logs/, Transition, StorageClass, GLACIER, []"
+  })
+  void theCheckWarnsOfHarmfulRules(
+      String prefix, String action, String field, String value, String words) throws Exception {
+    String rule =
+        "<Prefix>%s</Prefix><%s><%s>%s</%s></%s>"
+            .formatted(prefix, action, field, value, field, action);
+    server.bucket = query -> "<R><Rule><Status>Enabled</Status>" + rule + "</Rule></R>";
+    try (S3Store store = open()) {
+      String found = store.diagnostics().orElseThrow().lifecycleWarnings().toString();
+      assertTrue(found.contains(words), found);
+    }
   }
 }

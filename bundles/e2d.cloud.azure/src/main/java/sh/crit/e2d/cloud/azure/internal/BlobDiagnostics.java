@@ -1,0 +1,76 @@
+package sh.crit.e2d.cloud.azure.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.cloud.azure.internal.BlobListing.Sample;
+import sh.crit.e2d.spi.storage.StoreDiagnostics;
+
+/**
+ * Infers an account's settings from its blobs, because a node's role cannot read the settings
+ * themselves. A lifecycle rule therefore shows only after it has acted.
+ */
+record BlobDiagnostics(BlobContainer container, InstantSource clock) implements StoreDiagnostics {
+  private static final Map<String, Integer> MINIMUM_DAYS = Map.of("Cool", 30, "Cold", 90);
+
+  @Override
+  public List<String> listInPages(String prefix, int pageSize) throws E2dException {
+    return container.names(prefix, pageSize);
+  }
+
+  /** The oldest backups are listed first, and are the first to be archived. */
+  @Override
+  public List<Warning> lifecycleWarnings() throws E2dException {
+    for (String folder : List.of(".history/", ".deltas/")) {
+      if (container.sample(folder, "").stream().anyMatch(blob -> blob.tier().equals("Archive"))) {
+        return List.of(
+            new Warning(
+                "some backups are in the archive tier, where a restore cannot read them",
+                "rehydrate them, and exclude the backups from lifecycle rules that archive blobs"));
+      }
+    }
+    return List.of();
+  }
+
+  /** Returns the setting that keeps a short-lived blob on the bill for longest. */
+  @Override
+  public Optional<Billing> billing() throws E2dException {
+    List<Billing> found = new ArrayList<>();
+    // This page includes the objects that the check has just deleted.
+    for (Sample blob : container.sample("", "deleted")) {
+      // Azure rounds the remaining days down.
+      blob.remainingDays()
+          .ifPresent(days -> found.add(new Billing(Duration.ofDays(days + 1L), "soft delete")));
+      if (blob.defaultTier() && MINIMUM_DAYS.containsKey(blob.tier())) {
+        found.add(
+            new Billing(
+                Duration.ofDays(MINIMUM_DAYS.get(blob.tier())),
+                "minimum storage in the " + blob.tier() + " tier"));
+      }
+    }
+    firstReplacement(container.sample("", "versions"))
+        .ifPresent(
+            time ->
+                found.add(new Billing(Duration.between(time, clock.instant()), "old versions")));
+    return found.stream().max(Comparator.comparing(Billing::time));
+  }
+
+  /**
+   * When the oldest remaining version of the first blob, which each backup overwrites, was
+   * replaced.
+   */
+  private static Optional<Instant> firstReplacement(List<Sample> versions) {
+    return versions.stream()
+        .filter(blob -> blob.name().equals(versions.get(0).name()))
+        .map(Sample::modified)
+        .sorted()
+        .skip(1)
+        .findFirst();
+  }
+}

@@ -1,0 +1,82 @@
+package sh.crit.e2d.cloud.kubernetes.internal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Pod;
+import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.PodCondition;
+import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.PodVolume;
+import sh.crit.e2d.spi.http.Reply;
+
+/**
+ * Warns of pods that Kubernetes does not replace. The pod of a lost machine stays Terminating until
+ * its Node is deleted. With a local volume, the next pod stays Pending until its PVC is deleted.
+ *
+ * <p>A machine that is only drained or unreachable has the same effects, so each remedy states its
+ * condition.
+ */
+final class StuckPods {
+  /** Pods pass through both states briefly in normal operation. */
+  private static final Duration TOLERANCE = Duration.ofSeconds(30);
+
+  private static final String OTHER_CAUSE =
+      "(?is)(?!.*volume).*(insufficient|scheduling gates|were unschedulable).*";
+
+  private StuckPods() {}
+
+  static List<String> warnings(List<Pod> pods, Instant now) {
+    return pods.stream().flatMap(pod -> warning(pod, now).stream()).toList();
+  }
+
+  private static Optional<String> warning(Pod pod, Instant now) {
+    if (pod.spec().nodeName() == null) {
+      return pod.status()
+          .condition("PodScheduled", "False")
+          .filter(condition -> isOverdue(condition.lastTransitionTime(), now))
+          .map(condition -> pending(pod, condition));
+    }
+    // The deletion timestamp is the end of the grace period.
+    return isOverdue(pod.metadata().deletionTimestamp(), now)
+        ? Optional.of(terminating(pod))
+        : Optional.empty();
+  }
+
+  private static String terminating(Pod pod) {
+    return "pod "
+        + pod.metadata().name()
+        + " is stuck in Terminating; if its machine is permanently lost, run kubectl delete node "
+        + pod.spec().nodeName();
+  }
+
+  /** The scheduler's words for an unreachable volume differ by version, so they are only quoted. */
+  private static String pending(Pod pod, PodCondition condition) {
+    String name = pod.metadata().name();
+    String firstSentence = Reply.line(condition.message()).replaceFirst("\\.( .*)?$", "");
+    String problem = "pod " + name + " cannot be scheduled (" + firstSentence + ")";
+    List<String> claims = ownClaims(pod);
+    if (claims.isEmpty() || String.valueOf(condition.message()).matches(OTHER_CAUSE)) {
+      return problem;
+    }
+    return "%s; only if its volume is permanently lost, run kubectl -n %s delete pvc/%s pod/%s"
+        .formatted(problem, pod.metadata().namespace(), String.join(" pvc/", claims), name);
+  }
+
+  /** The PVCs that the StatefulSet has created for this pod. Another PVC may hold the backups. */
+  private static List<String> ownClaims(Pod pod) {
+    return pod.spec().volumes().stream()
+        .filter(volume -> volume.claimName().equals(volume.name() + "-" + pod.metadata().name()))
+        .map(PodVolume::claimName)
+        .toList();
+  }
+
+  private static boolean isOverdue(String timestamp, Instant now) {
+    try {
+      return timestamp != null && Instant.parse(timestamp).isBefore(now.minus(TOLERANCE));
+    } catch (DateTimeParseException e) {
+      // A missing warning is better than a failure that stops the update of the pods.
+      return false;
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
+import sh.crit.e2d.spi.discovery.NodeAddress.Mismatch;
+
+/**
+ * Compares the current addresses of this machine with an answer of discovery.
+ *
+ * <p>A node starts with a guess, because providers run only inside the framework. The address that
+ * discovery selects is saved, so later starts and commands need no discovery.
+ */
+public final class DiscoveredAddress {
+  private static final Logger LOG = LoggerFactory.getLogger(DiscoveredAddress.class);
+
+  private final LocalHostAddresses hosts = new LocalHostAddresses();
+  private final LoadResult.Loaded loaded;
+  private final NodeFiles files;
+  private final Listener gossip;
+  private final String current;
+
+  public DiscoveredAddress(LoadResult.Loaded loaded) {
+    this.loaded = loaded;
+    this.files = new NodeFiles(loaded.configuration().dataDir());
+    this.gossip = loaded.configuration().network().gossip();
+    this.current = loaded.configuration().host();
+  }
+
+  /** Whether the address is a guess that discovery has not confirmed. */
+  public boolean isProvisional() {
+    return !isSaved(current) && !alternatives().isEmpty();
+  }
+
+  /** The addresses that may still replace the guess of a new node. */
+  public List<String> alternatives() {
+    if (!loaded.isHostDetected() || hasData()) {
+      return List.of();
+    }
+    return candidates().stream()
+        .map(Candidate::text)
+        .filter(each -> !each.equals(current) && listensAt(each))
+        .toList();
+  }
+
+  /**
+   * Selects the address for these peers, and saves it.
+   *
+   * @return empty if the current address remains
+   */
+  public Optional<String> select(List<HostPort> peers) throws IOException {
+    if (!loaded.isHostDetected()) {
+      // If host is unset later, a member must keep that address, and not return to this one.
+      Files.deleteIfExists(files.discoveredAddress());
+      return Optional.empty();
+    }
+    List<Candidate> all = candidates();
+    if (all.size() < 2) {
+      return Optional.empty();
+    }
+    Set<InetAddress> sources = hosts.sources(literals(peers.stream()));
+    List<String> named = AddressSelector.named(all, named(peers), sources);
+    Optional<String> selected = hasData() ? forMember(named) : best(named);
+    if (selected.isEmpty() && !hasData()) {
+      selected = best(routed(all, sources));
+    }
+    if (selected.isPresent() && !isSaved(selected.get())) {
+      DurableFile.replace(files.discoveredAddress(), selected.get() + "\n");
+    }
+    return selected.filter(address -> !address.equals(current));
+  }
+
+  /**
+   * A list may omit this node. Finding deprecated addresses is slow, so it precedes only a change.
+   */
+  private List<String> routed(List<Candidate> all, Set<InetAddress> sources)
+      throws SocketException {
+    List<String> routed = AddressSelector.routed(all, sources);
+    return routed.isEmpty() || routed.contains(current)
+        ? routed
+        : AddressSelector.routed(InterfaceAddresses.listForChoice(), sources);
+  }
+
+  /**
+   * A member keeps its address. If it had to start without that, it returns to it when the
+   * interface comes up, or else takes the address that discovery names.
+   */
+  private Optional<String> forMember(List<String> named) {
+    Optional<String> saved = read(files.discoveredAddress());
+    String own = saved.or(() -> read(files.address())).orElse(current);
+    if (!own.equals(current) && hosts.discovered(own).isEmpty()) {
+      return best(named);
+    }
+    return saved.or(() -> Stream.of(own, current).filter(named::contains).findFirst());
+  }
+
+  private Optional<String> best(List<String> addresses) {
+    return addresses.contains(current)
+        ? Optional.of(current)
+        : addresses.stream().filter(this::listensAt).findFirst();
+  }
+
+  /** Explains why the node does not advertise an address of this machine that discovery names. */
+  public Optional<Mismatch> mismatch(List<HostPort> peers) {
+    Set<InetAddress> named = named(peers);
+    return candidates().stream()
+        .filter(each -> named.contains(each.address()))
+        .map(Candidate::text)
+        .filter(each -> !each.equals(gossip.advertised().host()))
+        .findFirst()
+        .map(this::mismatch);
+  }
+
+  private Mismatch mismatch(String named) {
+    String advertised = gossip.advertised().host();
+    return new Mismatch(
+        "this node advertises %s%s, but discovery names this machine as %s"
+            .formatted(advertised, cause(named), named),
+        "set %s to %s, or make discovery name %s"
+            .formatted(listensAt(named) ? "host" : "listen.gossip", named, advertised));
+  }
+
+  private String cause(String named) {
+    if (!listensAt(named)) {
+      return " (from listen.gossip)";
+    }
+    if (!loaded.isHostDetected()) {
+      return " (from host)";
+    }
+    return hasData() ? " (kept because it has data)" : "";
+  }
+
+  /** A peer with another port is another node, even on this machine. */
+  private Set<InetAddress> named(List<HostPort> peers) {
+    return hosts.named(literals(peers.stream().filter(peer -> peer.port() == gossip.port())));
+  }
+
+  /** Discovery has resolved the names already, except those that nodes advertise or that failed. */
+  private static List<String> literals(Stream<HostPort> peers) {
+    return peers.map(HostPort::host).filter(Address::isLiteral).toList();
+  }
+
+  private boolean listensAt(String address) {
+    return Address.isUnspecified(gossip.bindHost())
+        || hosts.resolve(gossip.bindHost()).equals(hosts.resolve(address));
+  }
+
+  /** A member stays one while it restores, or if its files were deleted under a running etcd. */
+  public boolean hasData() {
+    return !Files.notExists(files.member()) || Files.exists(files.address());
+  }
+
+  private boolean isSaved(String address) {
+    return read(files.discoveredAddress()).filter(address::equals).isPresent();
+  }
+
+  private static List<Candidate> candidates() {
+    try {
+      return InterfaceAddresses.list();
+    } catch (SocketException e) {
+      LOG.debug("cannot list the network interfaces", e);
+      return List.of();
+    }
+  }
+
+  static Optional<String> read(Path file) {
+    try {
+      return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+    } catch (IOException e) {
+      LOG.debug("cannot read {}", file, e);
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package sh.crit.e2d.snapshot.internal.rescue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.spi.storage.StoreDiagnostics.Billing;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Estimates the storage that deleted and replaced full backups are still billed for.
+ *
+ * @param auto whether the amount of changes decides how often a backup is made
+ * @param perDay the number of full backups
+ * @param bytes of the newest one; 0 if there is none
+ */
+record BackupCost(boolean auto, double perDay, long bytes) {
+  private static final String CHECK = "cost";
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final double EXPENSIVE_BYTES = 1L << 40;
+
+  /** A store is usually checked while the database is still empty, so this warns at any size. */
+  private static final long EXPENSIVE_COPIES = 1000;
+
+  static BackupCost of(boolean auto, Duration interval, List<StoredObject> backups, Instant now) {
+    long bytes =
+        backups.stream()
+            .max(Comparator.comparing(StoredObject::modified))
+            .map(StoredObject::size)
+            .orElse(0L);
+    if (auto) {
+      long recent = backups.stream().filter(o -> o.modified().isAfter(now.minus(DAY))).count();
+      return new BackupCost(true, (double) Math.max(1, recent), bytes);
+    }
+    return new BackupCost(
+        false, interval.isZero() ? 0 : (double) DAY.toMillis() / interval.toMillis(), bytes);
+  }
+
+  /**
+   * Adds a warning if that is expensive. Each backup counts twice, because it is also copied to
+   * snapshot.file.
+   */
+  void check(Billing billing, CheckFindings findings) {
+    long copies = Math.round(2 * perDay * billing.time().toSeconds() / DAY.toSeconds());
+    double total = (double) copies * bytes;
+    boolean tooFrequent = !auto && copies > EXPENSIVE_COPIES;
+    if (tooFrequent || total > EXPENSIVE_BYTES) {
+      String size =
+          bytes == 0 ? "" : ", or " + HumanText.size((long) total) + " at their present size";
+      findings.add(
+          CHECK,
+          Result.WARNING,
+          "with %s of %s, a busy cluster pays for %s%s"
+              .formatted(
+                  StoreCheck.days(billing.time()),
+                  billing.setting(),
+                  HumanText.count(copies, "deleted backup"),
+                  size),
+          auto
+              ? "shorten that time, or set a long snapshot.interval with snapshot.deltaInterval"
+              : "set snapshot.interval to auto");
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package sh.crit.e2d.snapshot.internal.rescue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
+import sh.crit.e2d.snapshot.internal.pipeline.CountedOutput;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * The store that a rescue writes. It has a marker from before the first object until all are
+ * copied. The marker keeps nodes from taking the store for empty or complete, and lets the same
+ * rescue resume.
+ *
+ * <p>A placeholder stands for each object that could not be read. Readers treat it as damage,
+ * whereas they would not notice that the last changes, or a note about changed users, are missing.
+ */
+final class RescueTarget {
+  /** Not empty, because an empty record of a takeover means that there was none. */
+  static final int PLACEHOLDER_BYTES = 1;
+
+  private final Catalog catalog;
+  private final Store store;
+  private final Store source;
+  private final String marker;
+  private final String arguments;
+  private final Map<String, StoredObject> existing = new HashMap<>();
+
+  private RescueTarget(Catalog catalog, Store source, Instant time) {
+    this.catalog = catalog;
+    this.store = catalog.store();
+    this.source = source;
+    this.marker = catalog.names().rescueMarker();
+    this.arguments = "--url " + place(source) + " --at " + HumanText.time(time);
+  }
+
+  /** Refuses a store unless it is empty or has an incomplete rescue of the same source and time. */
+  static RescueTarget open(Catalog catalog, Store source, Instant time) throws E2dException {
+    RescueTarget target = new RescueTarget(catalog, source, time);
+    target.inspect();
+    return target;
+  }
+
+  private void inspect() throws E2dException {
+    Optional<StoredObject> marked = store.find(marker);
+    boolean sharesMarker =
+        marked.isPresent() && mayBeSource() && source.find(marker).equals(marked);
+    if (sharesMarker || catalog.url().equals(source.url(source.newest()))) {
+      throw Rescuer.refused(store, "is the store that is read; name a new one with --to");
+    }
+    store.list(store.newest()).stream()
+        .filter(o -> isOwn(o.name()))
+        .forEach(o -> existing.put(o.name(), o));
+    if (marked.isPresent()) {
+      existing.put(marker, marked.get());
+      String begun = SmallObjects.read(store, marker).lines().findFirst().orElse("");
+      if (!begun.equals(arguments)) {
+        throw Rescuer.refused(
+            store,
+            "has another incomplete rescue; resume it with "
+                + begun
+                + ", or set --to to a new store");
+      }
+    } else if (!existing.isEmpty() || (mayBeSource() && hasOldVersions())) {
+      throw Rescuer.refused(store, "is not empty; name a new store with --to");
+    }
+  }
+
+  private boolean isOwn(String name) {
+    String newest = store.newest();
+    return name.equals(newest)
+        || (name.startsWith(newest + ".") && name.indexOf('/', newest.length()) > 0);
+  }
+
+  /** Two URLs with different settings can mean the same store. */
+  private boolean mayBeSource() {
+    return place(store).equals(place(source));
+  }
+
+  private static String place(Store store) {
+    return store.url(store.newest()).split("\\?", 2)[0];
+  }
+
+  /** A source in which everything was deleted looks empty too. */
+  private boolean hasOldVersions() throws E2dException {
+    AtomicBoolean found = new AtomicBoolean();
+    if (store.oldVersions().isPresent()) {
+      store.oldVersions().get().list(catalog.names().folder(), version -> found.set(true));
+    }
+    return found.get();
+  }
+
+  Catalog catalog() {
+    return catalog;
+  }
+
+  /** Returns the name that an object of the source has here. */
+  String renamed(String name) {
+    return store.newest() + name.substring(source.newest().length());
+  }
+
+  /**
+   * Writes the marker. Refuses to resume if a cluster has written to the store, whose history would
+   * be mixed with the copy.
+   */
+  void begin(List<StoredObject> originals) throws E2dException {
+    Map<String, Long> sizes =
+        originals.stream().collect(Collectors.toMap(o -> renamed(o.name()), StoredObject::size));
+    for (StoredObject object : existing.values()) {
+      if (!isFromRescue(object, sizes)) {
+        throw Rescuer.refused(
+            store,
+            "the rescue cannot be resumed, because "
+                + object.name()
+                + " does not match the source; set --to to a new store");
+      }
+    }
+    if (!existing.containsKey(marker)) {
+      SmallObjects.write(
+          Rescuer.OPERATION,
+          store,
+          marker,
+          (arguments + "\n").getBytes(StandardCharsets.UTF_8),
+          Condition.ABSENT);
+    }
+  }
+
+  private boolean isFromRescue(StoredObject object, Map<String, Long> sizes) {
+    String name = object.name();
+    if (List.of(marker, store.newest()).contains(name) || catalog.names().isTransient(name)) {
+      return true;
+    }
+    boolean anySize =
+        object.size() == PLACEHOLDER_BYTES || catalog.names().idOfSidecar(name).isPresent();
+    return sizes.containsKey(name) && (anySize || sizes.get(name) == object.size());
+  }
+
+  /** Whether an earlier run has copied the object. */
+  boolean has(StoredObject original) {
+    StoredObject copy = existing.get(renamed(original.name()));
+    return copy != null && copy.size() != PLACEHOLDER_BYTES;
+  }
+
+  void write(StoredObject original, InputStream content) throws E2dException, IOException {
+    String name = renamed(original.name());
+    try (Upload upload = store.write(name, original.size())) {
+      content.transferTo(new CountedOutput(upload.stream(), store.url(name)));
+      upload.complete(unchanged(name));
+    }
+  }
+
+  void writePlaceholder(StoredObject original) throws E2dException {
+    String name = renamed(original.name());
+    if (!existing.containsKey(name)) {
+      SmallObjects.write(
+          Rescuer.OPERATION, store, name, new byte[PLACEHOLDER_BYTES], Condition.ABSENT);
+    }
+  }
+
+  void describe(Entry backup) throws E2dException {
+    catalog.add(backup, unchanged(catalog.names().sidecar(backup.id())));
+  }
+
+  private Condition unchanged(String name) {
+    return existing.containsKey(name) ? Condition.unchanged(existing.get(name)) : Condition.ABSENT;
+  }
+
+  void markComplete() throws E2dException {
+    store.delete(marker);
+  }
+}
