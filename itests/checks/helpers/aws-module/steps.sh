@@ -201,6 +201,8 @@ check_earlier_module() {
   apply
   say "this module over the last release's state, with the same inputs"
   ln -sfn "$top" e2d
+  # OpenTofu has recorded where the link led.
+  rm -r .terraform/modules
   logged tofu init || fail 'tofu init'
   apply_with ''
   ! grep delete changes || fail 'these resources are replaced or deleted'
