@@ -221,7 +221,7 @@ final class DropletApi implements AutoCloseable {
               ErrorCode.BAD_CONFIGURATION,
               "forbids the request"
                   + said
-                  + "; the token needs the scopes droplet:read and tag:read");
+                  + "; the token needs the scopes droplet:read, tag:read and vpc:read");
       case 429 ->
           failure(
               ErrorCode.REFUSED_FOR_NOW,

@@ -187,7 +187,7 @@ class DropletTagsTest extends DiscoveryContract {
         "429 | {\"id\":\"too_many_requests\",\"message\":\"API rate limit exceeded.\"} |"
             + " REFUSED_FOR_NOW | too many requests (429, API rate limit exceeded.)",
         "403 | {\"id\":\"forbidden\",\"message\":\"no access\"} | BAD_CONFIGURATION |"
-            + " needs the scopes droplet:read and tag:read",
+            + " needs the scopes droplet:read, tag:read and vpc:read",
         "500 | <html>oops | UNREACHABLE | failed (500)",
         "302 | '' | UNREACHABLE | failed (302)",
         "200 | {\"droplets\": [{\"id\": 1, | UNREACHABLE | invalid list of droplets",

@@ -97,7 +97,7 @@ final class HistoryCopy {
     }
     if (!skipped.isEmpty()) {
       problems.add(
-          "the copy lacks %s that could not be read; fix that, and repeat the command with --at %s"
+          "the copy lacks %s that could not be read, and reports their placeholders as damaged; make them readable, and repeat the command with --at %s"
               .formatted(HumanText.count(skipped.size(), "object"), HumanText.time(asOf)));
     }
     RescueView view = view(url, asOf);

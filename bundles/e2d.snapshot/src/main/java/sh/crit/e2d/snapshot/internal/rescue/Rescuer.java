@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.RescueView;
@@ -40,6 +41,7 @@ import sh.crit.e2d.spi.storage.Store;
 public record Rescuer(
     String url, Stores stores, BackupReader reader, ChunkStore chunks, InstantSource clock) {
   static final String OPERATION = "snapshot.rescue";
+  private static final int ERRORS_SHOWN = 3;
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#rescue}. */
   public RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException {
@@ -139,7 +141,15 @@ public record Rescuer(
         failures.add(e);
       }
     }
-    throw failures.get(0);
+    throw Failures.about(
+        ErrorCode.STORAGE_UNUSABLE,
+        OPERATION,
+        past.url(past.newest()),
+        "no backup can be read, so nothing was copied. Fix at least the first of these errors, and repeat the command: "
+            + failures.stream()
+                .limit(ERRORS_SHOWN)
+                .map(E2dException::getMessage)
+                .collect(Collectors.joining(". ")));
   }
 
   private static E2dException nothing(PastStore past, Instant time, Optional<String> expiry) {

@@ -230,6 +230,7 @@ class RescueTest {
   void nothingIsWrittenIfNoBackupCanBeRead() {
     versions.unreadable = name -> true;
     assertRefused("is archived", before);
+    assertRefused(older + ".db", before);
   }
 
   @Test

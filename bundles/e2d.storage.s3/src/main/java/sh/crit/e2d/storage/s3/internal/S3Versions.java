@@ -160,7 +160,10 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
             .reduce("", String::concat);
     return rule.status() == ExpirationStatus.ENABLED
         && !tags
-        && ((newest + ".history/").startsWith(prefix) || (newest + ".deltas/").startsWith(prefix));
+        &&
+        // The names in these folders begin with the year.
+        Stream.of(newest + ".history/2", newest + ".deltas/2")
+            .anyMatch(names -> names.startsWith(prefix) || prefix.startsWith(names));
   }
 
   @Override

@@ -361,6 +361,7 @@ class OtherStoresTest {
     "a, NoncurrentVersionTransition, StorageClass, GLACIER, a rescue cannot read",
     "a, Transition, StorageClass, DEEP_ARCHIVE, a restore cannot read",
     "a, Expiration, Days, 90, even the newest",
+    "a.history/2027, Expiration, Days, 1, even the newest",
     "a, Expiration, ExpiredObjectDeleteMarker, true, []",
     "a, Transition, StorageClass, GLACIER_IR, []",
     "logs/, Transition, StorageClass, GLACIER, []"

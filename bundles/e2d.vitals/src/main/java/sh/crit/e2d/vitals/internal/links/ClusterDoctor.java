@@ -178,7 +178,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
             checks.node(),
             "nodes",
             Result.FAILED,
-            "discovery finds " + checks.label() + ", but no node is heard there",
+            "discovery finds " + checks.label() + ", but no reachable node advertises that address",
             "run e2d doctor and e2d status there, or remove it from discovery if it is gone");
     return Stream.concat(network.stream(), Stream.of(silence))
         .map(
