@@ -28,7 +28,17 @@ public record DatabaseFile(long size, long inUse, long quota) {
 
   /** About how long the member is away when it is defragmented, on a small machine. */
   public Duration outage() {
-    return Duration.ofSeconds(2 + inUse / BYTES_PER_SECOND);
+    return copyTime().plusSeconds(1);
+  }
+
+  /** The part of the outage in which the data is copied. A running etcd needs no more. */
+  public Duration copyTime() {
+    return Duration.ofSeconds(1 + inUse / BYTES_PER_SECOND);
+  }
+
+  /** How long to wait for a running etcd. It reports no progress, and continues after this time. */
+  public Duration onlineTimeout() {
+    return outage().multipliedBy(20).plusMinutes(15);
   }
 
   /** Whether four fifths of the quota are reached. */

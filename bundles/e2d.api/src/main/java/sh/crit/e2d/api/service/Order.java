@@ -156,7 +156,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
 
     /** Whether it may need a confirmation. */
     public boolean mayNeedConfirmation() {
-      return confirmed || this == RESUME || this == UPGRADE;
+      return confirmed || this == RESUME || this == UPGRADE || this == DEFRAG;
     }
 
     /** Whether a backup is made before it, if backups are configured. */

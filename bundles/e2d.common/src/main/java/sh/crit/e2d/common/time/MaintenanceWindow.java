@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,6 +64,11 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
         start,
         length.isNegative() ? length.plus(DAY) : length,
         parts.group(4) == null ? ZoneOffset.UTC : parseZone(parts.group(4)));
+  }
+
+  /** Like {@link #parse}, for a property that is empty if no window is set. */
+  public static Optional<MaintenanceWindow> ifSet(String text) {
+    return text.isEmpty() ? Optional.empty() : Optional.of(parse(text));
   }
 
   /** Whether the window is open. The closing time is outside it. */

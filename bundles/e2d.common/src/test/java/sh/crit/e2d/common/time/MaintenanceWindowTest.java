@@ -45,7 +45,8 @@ class MaintenanceWindowTest {
       })
   void acceptsWhatPeopleType(String text) {
     assertEquals(
-        MaintenanceWindow.parse("Sat,Sun 02:00-04:00 Europe/Berlin"), MaintenanceWindow.parse(text));
+        MaintenanceWindow.parse("Sat,Sun 02:00-04:00 Europe/Berlin"),
+        MaintenanceWindow.parse(text));
   }
 
   @ParameterizedTest

@@ -32,6 +32,7 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
 import sh.crit.e2d.core.internal.engine.Discovery;
 import sh.crit.e2d.core.internal.engine.Engine;
@@ -80,6 +81,7 @@ public final class OrderBench {
 
   public String backupUrl = "";
   public boolean defragmenting = true;
+  public String maintenanceWindow = "";
   public List<CertificateView> certificates = List.of();
   public List<String> warnings = List.of();
 
@@ -288,7 +290,8 @@ public final class OrderBench {
         ClusterSpec.of(3, "token", minute, minute),
         backupUrl,
         minute,
-        defragmenting);
+        defragmenting,
+        MaintenanceWindow.ifSet(maintenanceWindow));
   }
 
   /** An engine with this discovery and these decisions, which has not been started. */

@@ -290,7 +290,8 @@ final class Machine {
             .withHealing(heals),
         backupUrl(),
         Duration.ofMinutes(1),
-        false);
+        false,
+        Optional.empty());
   }
 
   private String backupUrl() {

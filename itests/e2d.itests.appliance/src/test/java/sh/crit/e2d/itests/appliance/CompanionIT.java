@@ -109,7 +109,8 @@ class CompanionIT {
     etcd.etcdctl("compact", "--physical", "5");
     Node node = companion("c", etcd, false);
     node.awaitFirstBackup();
-    assertTrue(node.ask("defrag").err().contains("somebody else runs"));
+    assertTrue(node.ask("restart").err().contains("somebody else runs"));
+    assertTrue(node.ask("defrag").orFail().contains("only one voter"));
     await().atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
     confirm(node, "undelete", "--prefix", "/app/", "--file", before.toString());
     String lease = etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1];

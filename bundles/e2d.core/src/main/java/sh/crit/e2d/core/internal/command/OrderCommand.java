@@ -59,13 +59,6 @@ import sh.crit.e2d.spi.command.Orders;
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 @CommandSpec(
-    name = "defrag",
-    summary = "defragments the database of the node's etcd, which frees disk space",
-    section = Section.MAINTENANCE,
-    flags = {"--all: defragments every member of the cluster", Orders.WITHOUT_BACKUP},
-    timeout = Wait.UNLIMITED,
-    ownCluster = true)
-@CommandSpec(
     name = "leave",
     summary = "the node leaves its cluster and does not join again until resume",
     section = Section.MAINTENANCE,

@@ -65,7 +65,7 @@ record ClusterView(
     if (problems.contains("alarm:NOSPACE")) {
       alarms.add(
           "etcd's database is full (alarm NOSPACE) and accepts no writes: delete keys, and run"
-              + " etcdctl compact, defrag and alarm disarm");
+              + " etcdctl compact and e2d defrag");
     }
     if (problems.contains("alarm:CORRUPT")) {
       alarms.add(

@@ -45,8 +45,8 @@ import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.order.Undeletions;
 
 /**
- * The appliance of a companion. It asks a cluster that somebody else runs how it is, and has no way
- * to act on it. Its only order is {@code undelete}. Any thread may call.
+ * The appliance of a companion. It asks a cluster that somebody else runs how it is, and changes it
+ * only for {@code undelete} and for defragmentation. Any thread may call.
  *
  * <p>It sees only what etcd tells its clients: members that are silent, far behind or cut off,
  * alarms and the quota.
@@ -73,6 +73,7 @@ public final class CompanionAppliance implements Appliance {
       NodeFiles files,
       Optional<Path> cert,
       EtcdCluster client,
+      CompanionDefrag defrag,
       Supplier<Optional<Snapshots>> snapshots,
       Supplier<Optional<Undeletions>> undeletions,
       Supplier<List<WarningSource>> warnings,
@@ -112,6 +113,11 @@ public final class CompanionAppliance implements Appliance {
             MemberReport.withAilments(members, ailments),
             ailments,
             setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
+  }
+
+  /** Defragments if the maintenance window is open, which may take minutes. */
+  public void maintain() {
+    round.view().current().ifPresent(setup.defrag()::maintain);
   }
 
   /** Tells the last round, and asks nobody. */
@@ -167,6 +173,7 @@ public final class CompanionAppliance implements Appliance {
             last.certificates().stream()
                 .filter(each -> !each.problem().isEmpty())
                 .map(each -> "companion.cert: " + each.file() + " " + each.problem()),
+            setup.defrag().warning().stream(),
             Loop.problems().stream(),
             setup.warnings().get().stream().flatMap(source -> source.warnings().stream()))
         .flatMap(lines -> lines)
@@ -236,6 +243,11 @@ public final class CompanionAppliance implements Appliance {
 
   @Override
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
+    if (order.kind() == Order.Kind.DEFRAG) {
+      ClusterReading all = withQuorum().view().current().orElseThrow();
+      PreparedOrder plan = setup.defrag().prepare(all, order.withoutBackup(), progress);
+      return confirmations.decide(order, plan, plan.action());
+    }
     if (order.kind() != Order.Kind.UNDELETE) {
       throw new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", CompanionView.REFUSAL);
     }

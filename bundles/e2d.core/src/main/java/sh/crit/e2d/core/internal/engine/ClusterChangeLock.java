@@ -1,6 +1,7 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,14 +34,19 @@ public final class ClusterChangeLock {
   private static final Duration DEADLINE = Duration.ofSeconds(10);
 
   private final EtcdLock lock;
-  private final Scheduler scheduler;
+  private final InstantSource clock;
 
   /**
    * @param scheduler its wall clock gives the time that the lock's text shows
    */
   public ClusterChangeLock(EtcdLock lock, Scheduler scheduler) {
+    this(lock, (InstantSource) scheduler::wallClock);
+  }
+
+  /** For a companion, which has no scheduler. */
+  public ClusterChangeLock(EtcdLock lock, InstantSource clock) {
     this.lock = lock;
-    this.scheduler = scheduler;
+    this.clock = clock;
   }
 
   /** A change of the cluster. */
@@ -66,7 +72,7 @@ public final class ClusterChangeLock {
   public <T> T whileHeld(
       List<String> endpoints, String node, String what, Duration life, Work<T> work)
       throws E2dException {
-    String since = HumanText.time(scheduler.wallClock());
+    String since = HumanText.time(clock.instant());
     String claim = beginOfClaim(what) + node + " since " + since;
     EtcdLock.Answer answer = lock.take(endpoints, claim, life, DEADLINE);
     if (answer instanceof EtcdLock.Answer.HeldBy other) {

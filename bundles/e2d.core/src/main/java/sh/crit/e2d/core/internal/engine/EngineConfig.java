@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
@@ -11,6 +12,7 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.machine.LastMachine;
+import sh.crit.e2d.common.time.MaintenanceWindow;
 
 /**
  * The configuration of the engine.
@@ -25,6 +27,7 @@ import sh.crit.e2d.common.machine.LastMachine;
  * @param backupUrl where backups are stored; empty for none
  * @param healthCheckInterval how often a node that has reached its goal checks the cluster
  * @param defragmenting whether the node defragments the database of its etcd by itself
+ * @param maintenanceWindow confines that, unless the database is almost full
  */
 public record EngineConfig(
     String name,
@@ -36,7 +39,8 @@ public record EngineConfig(
     ClusterSpec spec,
     String backupUrl,
     Duration healthCheckInterval,
-    boolean defragmenting) {
+    boolean defragmenting,
+    Optional<MaintenanceWindow> maintenanceWindow) {
   private static final String FILE_SCHEME = "file:";
 
   /**
@@ -80,7 +84,8 @@ public record EngineConfig(
                 LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
         config.backupUrl(),
         Duration.ofMillis(config.healthCheckIntervalMillis()),
-        config.defragmenting());
+        config.defragmenting(),
+        MaintenanceWindow.ifSet(config.maintenanceWindow()));
   }
 
   /** Whether etcd requires client certificates. */
@@ -155,5 +160,9 @@ public record EngineConfig(
 
     @AttributeDefinition(description = "whether the node defragments etcd's database by itself")
     boolean defragmenting() default true;
+
+    @AttributeDefinition(
+        description = "when the node defragments automatically; empty for any time")
+    String maintenanceWindow() default "";
   }
 }

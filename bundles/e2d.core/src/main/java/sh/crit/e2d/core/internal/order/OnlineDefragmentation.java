@@ -75,8 +75,7 @@ final class OnlineDefragmentation {
       long next = rolling.successors(others).get(0).id();
       control.client().moveLeader(cluster.endpoints(), next, DEADLINE);
     }
-    // etcd tells no progress, and goes on after this time.
-    Duration longest = before.outage().multipliedBy(20).plusMinutes(15);
+    Duration longest = before.onlineTimeout();
     control.client().defragment(url(member), longest);
     // It answers such a read only when it has caught up.
     control.client().read(List.of(url(member)), longest);

@@ -42,7 +42,7 @@ public final class SpaceMaintenance {
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** Members of these versions could differ after a crash during defragmentation. */
-  private static final String UNSAFE = "3\\.5\\.[0-5]";
+  public static final String UNSAFE = "3\\.5\\.[0-5]";
 
   private final EngineParts parts;
   private final NodeControl control;
@@ -131,16 +131,17 @@ public final class SpaceMaintenance {
     boolean full = NodeControl.isFull(own);
     long now = parts.scheduler().nanos();
     DatabaseFile file = NodeControl.file(own);
-    if (!file.isFragmented()) {
+    boolean permitted = full || file.nearQuota() || isWindowOpen();
+    if (!file.isFragmented() || !permitted) {
       fragmentedNanos = Optional.empty();
       ahead = Set.of();
-      obstacle = Optional.empty();
+      obstacle = obstacle.filter(any -> file.isFragmented());
     } else if (fragmentedNanos.isEmpty()) {
       fragmentedNanos = Optional.of(now);
     }
     boolean rested = attemptNanos.filter(at -> now - at < file.pause(full).toNanos()).isEmpty();
-    boolean due =
-        rested && (full || !leaving) && wantsDefragmentation(own) && !waitsForRoom(file, full);
+    boolean wanted = permitted && wantsDefragmentation(own);
+    boolean due = wanted && rested && (full || !leaving) && !waitsForRoom(file, full);
     planned = planned.filter(line -> due);
     if (!due && !full) {
       return;
@@ -163,6 +164,11 @@ public final class SpaceMaintenance {
     if (full && leads) {
       alarm.acceptWrites(cluster, healthy, own);
     }
+  }
+
+  private boolean isWindowOpen() {
+    return control.config().maintenanceWindow().stream()
+        .allMatch(window -> window.contains(parts.scheduler().wallClock()));
   }
 
   private List<MachineInfo> otherMachines() throws E2dException {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -29,8 +30,14 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskSpace;
+import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionAppliance;
+import sh.crit.e2d.core.internal.companion.CompanionDefrag;
+import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdLock;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.notice.WarningSource;
@@ -69,7 +76,10 @@ public final class CompanionComponent {
 
   private final Loop looks = new Loop("the look at the cluster", Loop.BRIEF, LOG::error);
   private final Loop watch = new Loop("the watch over loops", Loop.BRIEF, LOG::error);
+  private final Loop maintenance = new Loop("defragmentation", Loop.LASTING, LOG::error);
   private final CompanionAppliance appliance;
+  private Optional<Thread> maintaining = Optional.empty();
+  private final boolean hasWindow;
   private ServiceRegistration<Appliance> service;
   private String logged = "";
 
@@ -88,24 +98,58 @@ public final class CompanionComponent {
 
     @AttributeDefinition(description = "PEM file of the client certificate; empty for none")
     String cert() default "";
+
+    @AttributeDefinition(description = "the database file of this machine's member; empty for none")
+    String database() default "";
+
+    @AttributeDefinition(description = "when the node defragments automatically; empty for never")
+    String maintenanceWindow() default "";
   }
 
   @Activate
-  public CompanionComponent(BundleContext context, @Reference EtcdCluster client, Config config) {
+  public CompanionComponent(
+      BundleContext context,
+      @Reference EtcdCluster client,
+      @Reference EtcdLock lock,
+      Config config) {
+    String name = config.name().isEmpty() ? machine() : config.name();
+    hasWindow = !config.maintenanceWindow().isEmpty();
+    CompanionDefrag.Parts parts =
+        new CompanionDefrag.Parts(
+            name,
+            client,
+            lock,
+            () -> disk(config.database()),
+            () -> Optional.ofNullable(snapshots),
+            InstantSource.system(),
+            System::nanoTime,
+            OrderWait.REAL);
     appliance =
         new CompanionAppliance(
             new CompanionAppliance.Setup(
-                config.name().isEmpty() ? machine() : config.name(),
+                name,
                 List.of(config.endpoints()),
                 new NodeFiles(Path.of(config.dataDir())),
                 Optional.of(config.cert()).filter(file -> !file.isEmpty()).map(Path::of),
                 client,
+                new CompanionDefrag(parts, MaintenanceWindow.ifSet(config.maintenanceWindow())),
                 () -> Optional.ofNullable(snapshots),
                 () -> Optional.ofNullable(undeletions),
                 this::warningSources,
                 () -> FrameworkStop.begin(context),
                 InstantSource.system(),
                 System::nanoTime));
+  }
+
+  private static Optional<DiskSpace> disk(String database) {
+    return Optional.of(Path.of(database))
+        .filter(Files::isRegularFile)
+        .map(file -> DiskReserve.of(file, 0).measure(0));
+  }
+
+  /** Random, so that companions that have asked for the lock together do not meet again. */
+  private static Duration maintenancePause() {
+    return Duration.ofMillis(ThreadLocalRandom.current().nextLong(10_000, 20_000));
   }
 
   /** Asks the kernel, because the name service may hang, or not know the machine. */
@@ -121,6 +165,15 @@ public final class CompanionComponent {
   void start(BundleContext context) {
     looks.start("e2d-companion", Duration.ZERO, PAUSE, this::look);
     watch.start("e2d-loops", Loop.BRIEF, Duration.ofSeconds(15), Loop::interruptStuck);
+    if (hasWindow) {
+      maintaining =
+          Optional.of(
+              maintenance.start(
+                  "e2d-defrag",
+                  maintenancePause(),
+                  CompanionComponent::maintenancePause,
+                  appliance::maintain));
+    }
     service = context.registerService(Appliance.class, appliance, null);
   }
 
@@ -158,6 +211,8 @@ public final class CompanionComponent {
   @Deactivate
   void deactivate() {
     service.unregister();
+    maintenance.close();
+    maintaining.ifPresent(Thread::interrupt);
     looks.close();
     watch.close();
   }

@@ -42,7 +42,8 @@ class AnnouncementTest {
             ClusterSpec.of(3, "token", minute, minute),
             backupUrl,
             minute,
-            false);
+            false,
+            Optional.empty());
     OwnerInfo owner = new OwnerInfo("", "", OwnerInfo.State.NONE, "", "");
     return Announcement.of(config, state, seen, Optional.empty(), owner, false, 0);
   }

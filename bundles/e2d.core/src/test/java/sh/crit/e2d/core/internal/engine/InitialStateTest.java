@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +39,8 @@ class InitialStateTest {
             spec,
             "",
             MINUTE,
-            false);
+            false,
+            Optional.empty());
     return InitialState.read(config, bench.parts()).state().name();
   }
 

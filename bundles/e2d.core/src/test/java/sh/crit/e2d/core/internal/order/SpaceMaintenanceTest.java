@@ -63,6 +63,21 @@ class SpaceMaintenanceTest {
   }
 
   @Test
+  void defragmentsInsideTheWindow() {
+    bench.maintenanceWindow = "23:00-01:00";
+    assertEquals(List.of(1L), defragmented());
+  }
+
+  @Test
+  void outsideTheWindowOnlyAnAlmostFullDatabaseIsDefragmented() {
+    bench.maintenanceWindow = "02:00-04:00";
+    assertEquals(List.of(), defragmented());
+
+    bench.etcds.files.put(1L, new DatabaseFile(QUOTA / 10 * 9, 100 * MIB, QUOTA));
+    assertEquals(List.of(1L), defragmented());
+  }
+
+  @Test
   void defragmentsTheOwnMemberUnderTheLock() {
     bench.etcds.files.put(3L, HOLLOW);
 

@@ -219,7 +219,7 @@ final class MemberCalls {
     }
     for (AlarmMember alarm : alarms) {
       if (alarm.getAlarmType() == AlarmType.NOSPACE) {
-        alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, alarm.getMemberId(), false);
+        spaceAlarm(alarm.getMemberId(), false);
       }
     }
   }
@@ -239,6 +239,19 @@ final class MemberCalls {
     if (fences.isEmpty()) {
       acceptWrites();
     }
+  }
+
+  /** Returns the member IDs of the active NOSPACE alarms. */
+  List<Long> spaceAlarms() throws E2dException {
+    return alarms().stream()
+        .filter(alarm -> alarm.getAlarmType() == AlarmType.NOSPACE)
+        .map(AlarmMember::getMemberId)
+        .toList();
+  }
+
+  /** Raises or lifts the alarm NOSPACE in the name of a member, which need not exist. */
+  void spaceAlarm(long memberId, boolean raised) throws E2dException {
+    alarm(io.etcd.jetcd.api.AlarmType.NOSPACE_VALUE, memberId, raised);
   }
 
   /** Raises or lifts the alarm CORRUPT in the name of a member, which need not exist. */

@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.Orders;
 
-/** Brings deleted keys back. It is the only order that a companion takes too. */
+/** Brings deleted keys back. It works on a companion too. */
 @Component
 @CommandSpec(
     name = "undelete",

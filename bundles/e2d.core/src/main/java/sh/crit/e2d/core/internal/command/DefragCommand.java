@@ -1,0 +1,43 @@
+package sh.crit.e2d.core.internal.command;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.spi.command.Command;
+import sh.crit.e2d.spi.command.CommandResult;
+import sh.crit.e2d.spi.command.CommandSpec;
+import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.spi.command.CommandSpec.Wait;
+import sh.crit.e2d.spi.command.Orders;
+
+/**
+ * Defragments etcd. Unlike those of {@link OrderCommand}, this command works on a companion too.
+ */
+@Component
+@CommandSpec(
+    name = "defrag",
+    summary = "defragments the node's etcd to free disk space; on a companion, every member",
+    section = Section.MAINTENANCE,
+    flags = {
+      "--all: defragments every member of the cluster",
+      Orders.CONFIRM,
+      Orders.WITHOUT_BACKUP
+    },
+    timeout = Wait.UNLIMITED)
+public final class DefragCommand implements Command {
+  private final Appliance appliance;
+
+  @Activate
+  public DefragCommand(@Reference Appliance appliance) {
+    this.appliance = appliance;
+  }
+
+  @Override
+  public CommandResult<?> run(Call call) throws E2dException {
+    return Orders.give(appliance, Kind.DEFRAG, call.has("--all") ? "all" : "", call);
+  }
+}

@@ -1,0 +1,256 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.common.files.DiskSpace;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.common.time.MaintenanceWindow;
+import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.restore.StoreBackup;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.spi.order.PreparedOrder;
+
+/** Plans a companion's defragmentation, for {@code e2d defrag} and in the maintenance window. */
+public final class CompanionDefrag {
+  private static final Logger LOG = LoggerFactory.getLogger(CompanionDefrag.class);
+
+  /** After a refusal. Each attempt asks for every lease, and there may be very many. */
+  private static final Duration RETRY = Duration.ofMinutes(1);
+
+  private final Parts parts;
+  private final Optional<MaintenanceWindow> window;
+  private final Map<Long, Long> attemptNanos = new HashMap<>();
+  private Optional<Long> refusedNanos = Optional.empty();
+  private volatile Optional<String> warning = Optional.empty();
+
+  /**
+   * What defragmentation needs.
+   *
+   * @param lock must work in a full database, and allow renewals from several threads
+   * @param disk the space beside the database of this machine's member, if that is known
+   */
+  public record Parts(
+      String name,
+      EtcdCluster client,
+      EtcdLock lock,
+      Supplier<Optional<DiskSpace>> disk,
+      Supplier<Optional<Snapshots>> snapshots,
+      InstantSource clock,
+      LongSupplier nanos,
+      OrderWait waiting) {
+
+    Duration since(long begin) {
+      return Duration.ofNanos(nanos.getAsLong() - begin);
+    }
+
+    /** A member that sends a snapshot would stay blocked until its end. */
+    HealthyCluster ready(ClusterReading known) throws E2dException {
+      HealthyCluster cluster = HealthyCluster.require(client, known);
+      if (cluster.urls().stream().anyMatch(client::isSendingSnapshot)) {
+        throw new E2dException(
+            ErrorCode.REFUSED_FOR_NOW,
+            "order",
+            "defrag",
+            "a backup is being read; try again when it is done");
+      }
+      return cluster;
+    }
+
+    /** This machine stands for the others, whose disks a companion cannot see. */
+    void requireDisk(DefragTarget member) throws E2dException {
+      Optional<DiskSpace> space = disk.get();
+      if (space.isEmpty()) {
+        return;
+      }
+      // etcd fills the pages of its copy to nine tenths, and must still be able to write its log.
+      long copy = member.file().inUse() / 8 * 9 + DiskReserve.TO_BEGIN;
+      long needed = copy + (member.isUrgent() ? 0 : space.get().threshold());
+      if (space.get().free() < needed) {
+        throw HealthyCluster.refused(
+            "etcd's disk has %s free, and needs %s for a copy of the database%s; free some space"
+                .formatted(
+                    HumanText.size(space.get().free()),
+                    HumanText.size(needed),
+                    needed > copy ? " without evicting pods" : ""));
+      }
+    }
+  }
+
+  public CompanionDefrag(Parts parts, Optional<MaintenanceWindow> window) {
+    this.parts = parts;
+    this.window = window;
+  }
+
+  /** Plans to defragment every voter, and changes nothing. Any thread may call. */
+  public PreparedOrder prepare(
+      ClusterReading known, boolean withoutBackup, Consumer<String> progress) throws E2dException {
+    HealthyCluster cluster = HealthyCluster.require(parts.client(), known);
+    parts.requireDisk(cluster.leader());
+    boolean backup = !withoutBackup && !standsBy();
+    List<String> effects = new ArrayList<>();
+    endangeredLease(cluster).ifPresent(effects::add);
+    effects.addAll(describe(cluster));
+    effects.add(
+        "each member needs free disk space for a copy of its data; e2d "
+            + (parts.disk().get().isPresent() ? "checks only this machine" : "cannot check that"));
+    effects.add(
+        backup
+            ? "a backup is made first; if that fails, nothing is done"
+            : "no backup is made first"
+                + (withoutBackup ? "" : ", because another companion makes the backups"));
+    PreparedOrder.Action action =
+        () -> {
+          List<String> done = new ArrayList<>(backup ? List.of(backUp(progress)) : List.of());
+          done.addAll(new RollingDefrag(parts, cluster, progress).run(any -> true));
+          warning = Optional.empty();
+          return done;
+        };
+    return new PreparedOrder(HealthyCluster.basis(known) + backup, effects, action, true);
+  }
+
+  private static List<String> describe(HealthyCluster cluster) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        cluster.voters().size() == 1
+            ? "the cluster has only one voter, so no client is served meanwhile"
+            : "members are defragmented one at a time, and the leader last, after moving the leadership");
+    for (DefragTarget voter : cluster.voters()) {
+      lines.add(
+          "%s shrinks from %s to about %s, and its clients wait for about %s s"
+              .formatted(
+                  voter.name(),
+                  HumanText.size(voter.file().size()),
+                  HumanText.size(voter.file().inUse()),
+                  voter.file().copyTime().toSeconds()));
+    }
+    cluster.reading().members().stream()
+        .filter(Member::learner)
+        .forEach(learner -> lines.add(learner.name() + " is left out, because it is a learner"));
+    if (cluster.leader().isFull()) {
+      lines.add("the alarm NOSPACE is disarmed if there is space afterwards");
+    }
+    return lines;
+  }
+
+  private String backUp(Consumer<String> progress) throws E2dException {
+    try {
+      PreChangeBackup.Made made = new StoreBackup(() -> true, parts.snapshots()).make(progress);
+      return "revision " + made.revision() + " was saved in backup " + made.id();
+    } catch (E2dException e) {
+      String message =
+          "refused: the backup before this command failed: %s; nothing was changed. Use --without-backup to continue without one"
+              .formatted(e.getMessage());
+      throw new E2dException(e.code(), "order", e.subject(), message, e);
+    }
+  }
+
+  private Optional<String> endangeredLease(HealthyCluster cluster) throws E2dException {
+    DefragTarget leader = cluster.leader();
+    return parts
+        .client()
+        .leases(leader.url(), leader.endangeredTtl(), HealthyCluster.DEADLINE)
+        .values()
+        .stream()
+        .min(Duration::compareTo)
+        .map(
+            ttl ->
+                "a client may lose its lease of "
+                    + ttl.toSeconds()
+                    + " s while it waits for a member");
+  }
+
+  private boolean standsBy() {
+    return parts.snapshots().get().filter(all -> all.recorder().standsBy()).isPresent();
+  }
+
+  /**
+   * Defragments the members that need it, if the window is open. Of the companions that share a
+   * store only the recorder does, because it knows when a backup is being read. One thread at a
+   * time may call, and may be blocked for minutes.
+   */
+  public void maintain(ClusterReading known) {
+    boolean resting = refusedNanos.filter(at -> parts.since(at).compareTo(RETRY) < 0).isPresent();
+    boolean permitted = isOpen() && !standsBy();
+    if (resting || (!permitted && warning.isEmpty())) {
+      return;
+    }
+    try {
+      HealthyCluster cluster = parts.ready(known);
+      boolean full = cluster.leader().isFull();
+      if (!full && cluster.voters().stream().noneMatch(voter -> voter.file().isFragmented())) {
+        warning = Optional.empty();
+      } else if (permitted && (full || cluster.voters().stream().anyMatch(this::isDue))) {
+        // A full database counts its free pages only after a write, which taking the lock is.
+        defragment(cluster);
+        warning = Optional.empty();
+      }
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.REFUSED_FOR_NOW || e.code() == ErrorCode.CANCELLED) {
+        LOG.debug("defragmentation is postponed: {}", e.getMessage());
+        return;
+      }
+      String line = "cannot defragment in the maintenance window: " + e.getMessage();
+      if (warning.isEmpty()) {
+        LOG.warn("{}", line);
+      }
+      warning = Optional.of(line);
+      refusedNanos = Optional.of(parts.nanos().getAsLong());
+    }
+  }
+
+  private void defragment(HealthyCluster cluster) throws E2dException {
+    if (cluster.voters().stream().noneMatch(DefragTarget::isUrgent)) {
+      parts.requireDisk(cluster.leader());
+      Optional<String> risk = endangeredLease(cluster);
+      if (risk.isPresent()) {
+        throw HealthyCluster.refused(risk.get() + "; run e2d defrag to accept that");
+      }
+    }
+    long now = parts.nanos().getAsLong();
+    RollingDefrag pass = new RollingDefrag(parts, cluster, line -> {});
+    try {
+      pass.run(voter -> isOpen() && isDue(voter));
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.REFUSED_FOR_NOW && !pass.begun().isEmpty()) {
+        // What has failed on one member, such as a full disk, would fail on the next one too.
+        cluster.voters().forEach(voter -> attemptNanos.put(voter.id(), now));
+      }
+      throw e;
+    } finally {
+      pass.begun().forEach(id -> attemptNanos.put(id, now));
+    }
+  }
+
+  private boolean isOpen() {
+    return window.filter(times -> times.contains(parts.clock().instant())).isPresent();
+  }
+
+  private boolean isDue(DefragTarget voter) {
+    Long last = attemptNanos.get(voter.id());
+    return voter.file().isFragmented()
+        && (last == null || parts.since(last).compareTo(voter.file().pause(voter.isFull())) >= 0);
+  }
+
+  /** Why the last attempt in the window failed, for as long as the database needs one. */
+  public Optional<String> warning() {
+    return warning;
+  }
+}

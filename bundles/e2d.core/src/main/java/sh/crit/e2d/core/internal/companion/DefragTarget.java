@@ -1,0 +1,46 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.time.Duration;
+import sh.crit.e2d.brain.DatabaseFile;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+
+/** A voter that a companion can defragment, and the URL at which that very member has answered. */
+record DefragTarget(String name, String url, MemberStatus status) {
+  long id() {
+    return status.memberId();
+  }
+
+  boolean leads() {
+    return status.leaderId() == id();
+  }
+
+  DatabaseFile file() {
+    return new DatabaseFile(status.dbSize(), status.dbInUse(), status.dbQuota());
+  }
+
+  boolean isFull() {
+    return status.problems().stream().anyMatch(problem -> problem.contains("NOSPACE"));
+  }
+
+  /** Whether waiting would be worse than a lost lease or an evicted pod. */
+  boolean isUrgent() {
+    return isFull() || (reportsQuota() && file().nearQuota());
+  }
+
+  /** If the quota is only assumed, a file that has shrunk by a twentieth has space too. */
+  boolean hasSpace(long sizeWhenFull) {
+    return file().hasRoom() || (!reportsQuota() && status.dbSize() <= sizeWhenFull / 20 * 19);
+  }
+
+  private boolean reportsQuota() {
+    return !status.version().matches("3\\.[0-5]\\..*");
+  }
+
+  /**
+   * The longest lease that a client may give up. A member answers no keep-alive while it
+   * defragments, and etcd's Go client stays with it. A third of the lease may be over before.
+   */
+  Duration endangeredTtl() {
+    return file().copyTime().multipliedBy(3).dividedBy(2);
+  }
+}

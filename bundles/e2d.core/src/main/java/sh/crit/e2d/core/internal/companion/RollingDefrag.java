@@ -1,0 +1,199 @@
+package sh.crit.e2d.core.internal.companion;
+
+import static sh.crit.e2d.core.internal.companion.HealthyCluster.DEADLINE;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
+import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
+import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.notice.Loop;
+
+/** One pass of a companion over the running members, under the cluster's lock. */
+final class RollingDefrag {
+  private static final Logger LOG = LoggerFactory.getLogger(RollingDefrag.class);
+  private static final Duration LOCK_RENEWAL = Duration.ofSeconds(20);
+  private static final Duration LEASE_RENEWAL = Duration.ofMillis(500);
+  private static final Duration SHORT_LEASE = Duration.ofSeconds(150);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final long REST_MILLIS = 1000;
+  private static final int MAX_TRANSFERS = 3;
+
+  private final CompanionDefrag.Parts parts;
+  private final EtcdCluster client;
+  private final HealthyCluster before;
+  private final Consumer<String> progress;
+  private final Set<Long> begun = new HashSet<>();
+  private final List<String> done = new ArrayList<>();
+  private int transfers;
+
+  RollingDefrag(CompanionDefrag.Parts parts, HealthyCluster before, Consumer<String> progress) {
+    this.parts = parts;
+    this.client = parts.client();
+    this.before = before;
+    this.progress = progress;
+  }
+
+  /** The members that were asked to defragment, with or without success. */
+  Set<Long> begun() {
+    return Set.copyOf(begun);
+  }
+
+  /**
+   * Defragments members, disarms NOSPACE if there is space, and returns what was done.
+   *
+   * @param wanted asked again before each member
+   */
+  List<String> run(Predicate<DefragTarget> wanted) throws E2dException {
+    try {
+      return new ClusterChangeLock(parts.lock(), parts.clock())
+          .whileHeld(
+              before.urls(),
+              parts.name(),
+              "defrag",
+              ClusterChangeLock.A_RESTART,
+              lock -> locked(lock, wanted));
+    } catch (E2dException e) {
+      if (done.isEmpty()) {
+        throw e;
+      }
+      String message = e.getMessage() + ". Done so far: " + String.join("; ", done);
+      throw new E2dException(e.code(), "order", "defrag", message, e);
+    }
+  }
+
+  private List<String> locked(Lease lock, Predicate<DefragTarget> wanted) throws E2dException {
+    try (Loop renewal = new Loop("the renewal of the lock", Loop.LASTING, LOG::error)) {
+      renewal.start("e2d-defrag-lock", LOCK_RENEWAL, LOCK_RENEWAL, () -> renew(lock));
+      while (true) {
+        // Listing may take long, so it comes before the health check.
+        Map<Long, Duration> leases = client.leases(before.leader().url(), SHORT_LEASE, DEADLINE);
+        HealthyCluster now = awaitReady();
+        Optional<DefragTarget> next =
+            now.voters().stream().filter(v -> !begun.contains(v.id())).filter(wanted).findFirst();
+        if (next.isEmpty()) {
+          break;
+        }
+        parts.requireDisk(next.get());
+        lock.renew();
+        if (next.get().leads() && now.voters().size() > 1) {
+          transferLeadership(now);
+        } else {
+          defragment(next.get(), now.leader(), leases);
+        }
+      }
+    }
+    disarm(HealthyCluster.require(client, before.reading()));
+    return done;
+  }
+
+  private static void renew(Lease lock) {
+    try {
+      lock.renew();
+    } catch (E2dException e) {
+      LOG.debug("the lock is checked again before the next member: {}", e.getMessage());
+    }
+  }
+
+  /** Rests first, so that clients get the answers that the previous member has held back. */
+  private HealthyCluster awaitReady() throws E2dException {
+    long begin = parts.nanos().getAsLong();
+    while (true) {
+      try {
+        parts.waiting().pause(REST_MILLIS);
+        return parts.ready(before.reading());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new E2dException(ErrorCode.CANCELLED, "order", "defrag", "interrupted", e);
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.REFUSED_FOR_NOW || parts.since(begin).compareTo(PATIENCE) > 0) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** A leader that defragments renews no leases, and lets them expire. */
+  private void transferLeadership(HealthyCluster now) throws E2dException {
+    if (++transfers > MAX_TRANSFERS) {
+      throw HealthyCluster.refused("the leadership keeps returning to " + now.leader().name());
+    }
+    DefragTarget successor = now.voters().get(0);
+    client.handOver(now.leader().url(), successor.id(), DEADLINE.multipliedBy(2));
+    report("the leadership moved from " + now.leader().name() + " to " + successor.name());
+  }
+
+  private void defragment(DefragTarget member, DefragTarget leader, Map<Long, Duration> leases)
+      throws E2dException {
+    LOG.info("defragmenting {}", member.name());
+    progress.accept("defragmenting " + member.name());
+    begun.add(member.id());
+    long begin = parts.nanos().getAsLong();
+    try (Loop renewal = new Loop("the renewal of leases", Loop.LASTING, LOG::error)) {
+      if (!member.leads()) {
+        renewal.start(
+            "e2d-defrag-leases",
+            LEASE_RENEWAL,
+            LEASE_RENEWAL,
+            () -> keepAlive(leader, leases, begin));
+      }
+      client.defragment(member.url(), member.file().onlineTimeout());
+    }
+    report(
+        "%s: %s before, %s after, in %s"
+            .formatted(
+                member.name(),
+                HumanText.size(member.file().size()),
+                HumanText.size(client.status(member.url(), PATIENCE).dbSize()),
+                HumanText.millis(parts.since(begin).toMillis())));
+  }
+
+  /** Renews each lease whose keep-alive is overdue if its client uses the blocked member. */
+  private void keepAlive(DefragTarget leader, Map<Long, Duration> leases, long begin) {
+    try {
+      for (Map.Entry<Long, Duration> lease : leases.entrySet()) {
+        if (lease.getValue().dividedBy(3).compareTo(parts.since(begin)) <= 0) {
+          client.renewLease(leader.url(), lease.getKey(), DEADLINE);
+        }
+      }
+    } catch (E2dException e) {
+      LOG.debug("the leases are renewed in the next round: {}", e.getMessage());
+    }
+  }
+
+  private void disarm(HealthyCluster now) throws E2dException {
+    if (!now.leader().isFull()) {
+      return;
+    }
+    long fullSize = before.voters().stream().mapToLong(v -> v.file().size()).max().orElseThrow();
+    for (DefragTarget voter : now.voters()) {
+      if (!voter.hasSpace(fullSize)) {
+        throw HealthyCluster.refused(
+            "the alarm NOSPACE stays, because %s still takes %s of a quota of %s; delete keys, and run etcdctl compact and e2d defrag. If the quota is higher, run etcdctl alarm disarm"
+                .formatted(
+                    voter.name(),
+                    HumanText.size(voter.file().size()),
+                    HumanText.size(voter.file().quota())));
+      }
+    }
+    client.acceptWrites(now.urls(), PATIENCE);
+    report("the alarm NOSPACE was disarmed");
+  }
+
+  private void report(String line) {
+    LOG.info("defragmentation: {}", line);
+    done.add(line);
+  }
+}

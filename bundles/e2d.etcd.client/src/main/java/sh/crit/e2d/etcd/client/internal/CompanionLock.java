@@ -1,0 +1,201 @@
+package sh.crit.e2d.etcd.client.internal;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.spi.etcd.EtcdLock;
+
+/**
+ * The cluster's lock for companions, which share nothing but etcd. It also works in a full
+ * database.
+ *
+ * <p>A full database refuses keys and leases, but still accepts alarms. There the lock is a marker:
+ * one more NOSPACE alarm, for a made-up member ID that holds the expiry time. A companion raises
+ * its marker, lists the alarms through raft, and withdraws if it sees another marker. So two never
+ * both succeed. A marker is kept only beside a real alarm, and {@code etcdctl alarm disarm} removes
+ * both.
+ */
+final class CompanionLock implements EtcdLock {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CompanionLock.class);
+  private static final String OPERATION = "etcd.lock";
+  private static final Duration RELEASE = Duration.ofSeconds(10);
+
+  /** A marker has these 16 bits, 32 bits of epoch seconds, and 16 random bits. */
+  private static final long PREFIX = 0xe2df;
+
+  /** A later expiry comes from a wrong clock, and must not keep the database full. */
+  private static final long MAX_LIFE_SECONDS = 600;
+
+  private final EtcdLock keyLock;
+  private final AnyMember any;
+  private final InstantSource clock;
+
+  CompanionLock(EtcdLock keyLock, AnyMember any, InstantSource clock) {
+    this.keyLock = keyLock;
+    this.any = any;
+    this.clock = clock;
+  }
+
+  /** Never answers {@link Answer.Full}. */
+  @Override
+  public Answer take(List<String> endpoints, String claim, Duration life, Duration deadline)
+      throws E2dException {
+    Answer answer = keyLock.take(endpoints, claim, life, deadline);
+    if (answer instanceof Answer.Full) {
+      KeyOrMarker hold = new KeyOrMarker(endpoints, life, Optional.empty());
+      if (hold.takeMarker(deadline)) {
+        return new Answer.Taken(hold);
+      }
+      // The only alarm may have been an expired marker, which is gone now.
+      answer = keyLock.take(endpoints, claim, life, deadline);
+    }
+    if (answer instanceof Answer.Taken taken) {
+      return new Answer.Taken(new KeyOrMarker(endpoints, life, Optional.of(taken.hold())));
+    }
+    return answer instanceof Answer.Full ? new Answer.HeldBy("'defrag' on a companion") : answer;
+  }
+
+  private boolean isExpired(long marker) {
+    long left = ((marker >>> 16) & 0xffff_ffffL) - clock.instant().getEpochSecond();
+    return left < 0 || left > MAX_LIFE_SECONDS;
+  }
+
+  private final class KeyOrMarker implements Hold {
+    private final List<String> endpoints;
+    private final Duration life;
+    private final Optional<Hold> key;
+
+    /** Includes markers whose request failed, because etcd may have applied it. */
+    private final Set<Long> raised = new HashSet<>();
+
+    private boolean marked;
+    private boolean closed;
+
+    KeyOrMarker(List<String> endpoints, Duration life, Optional<Hold> key) {
+      this.endpoints = endpoints;
+      this.life = life;
+      this.key = key;
+    }
+
+    /** Takes or renews the marker. */
+    boolean takeMarker(Duration deadline) throws E2dException {
+      boolean held = marked;
+      try {
+        held =
+            any.member(OPERATION, endpoints, deadline, false, (url, calls, status) -> mark(calls));
+        marked |= held;
+        return held;
+      } finally {
+        if (!held) {
+          close();
+        }
+      }
+    }
+
+    private boolean mark(MemberCalls calls) throws E2dException {
+      if (!sweep(calls)) {
+        return false;
+      }
+      Set<Long> previous = Set.copyOf(raised);
+      long expiry = clock.instant().plus(life).getEpochSecond();
+      long marker = (PREFIX << 48) | (expiry << 16) | ThreadLocalRandom.current().nextInt(1 << 16);
+      if (raised.add(marker)) {
+        calls.spaceAlarm(marker, true);
+        lower(calls, previous);
+      }
+      return sweep(calls);
+    }
+
+    /** Drops expired markers. Returns whether a real alarm is active, and no other marker. */
+    private boolean sweep(MemberCalls calls) throws E2dException {
+      List<Long> members = calls.knownMembers().stream().map(Member::id).toList();
+      boolean full = false;
+      boolean own = false;
+      for (long id : calls.spaceAlarms()) {
+        if ((id >>> 48) != PREFIX || members.contains(id)) {
+          full = true;
+        } else if (raised.contains(id)) {
+          own = true;
+        } else if (isExpired(id)) {
+          calls.spaceAlarm(id, false);
+        } else {
+          return false;
+        }
+      }
+      return full && (own || raised.isEmpty());
+    }
+
+    private void lower(MemberCalls calls, Set<Long> markers) throws E2dException {
+      for (long marker : markers) {
+        calls.spaceAlarm(marker, false);
+        raised.remove(marker);
+      }
+    }
+
+    /** Any thread may call. */
+    @Override
+    public synchronized void renew(Duration deadline) throws E2dException {
+      if (closed || !(renewKey(deadline) || takeMarker(deadline))) {
+        throw new E2dException(
+            ErrorCode.PRECONDITION_FAILED,
+            OPERATION,
+            KEY,
+            "the lock was lost: it expired, or somebody disarmed the alarm NOSPACE");
+      }
+    }
+
+    /** Returns false if the database has filled up, so that a marker must replace the key. */
+    private boolean renewKey(Duration deadline) throws E2dException {
+      if (marked) {
+        return false;
+      }
+      try {
+        key.orElseThrow().renew(deadline);
+        return true;
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
+          throw e;
+        }
+        return false;
+      }
+    }
+
+    @Override
+    public synchronized void close() {
+      closed = true;
+      // A cancelled command must remove its marker too.
+      boolean interrupted = Thread.interrupted();
+      try {
+        key.ifPresent(Hold::close);
+        if (!raised.isEmpty()) {
+          any.member(
+              OPERATION,
+              endpoints,
+              RELEASE,
+              true,
+              (url, calls, status) -> {
+                lower(calls, Set.copyOf(raised));
+                return url;
+              });
+        }
+      } catch (E2dException e) {
+        LOGGER.warn(
+            "cannot remove the NOSPACE alarm that served as a lock; run e2d defrag again: {}",
+            e.getMessage());
+      } finally {
+        if (interrupted) {
+          Thread.currentThread().interrupt();
+        }
+      }
+    }
+  }
+}
