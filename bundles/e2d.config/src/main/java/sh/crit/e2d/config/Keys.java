@@ -316,6 +316,12 @@ public final class Keys {
               "With `true`, the node [defragments](behaviour.md#space-in-the-database) its"
                   + " etcd by itself.");
 
+  public static final Key<String> MAINTENANCE_WINDOW =
+      key("etcd.maintenanceWindow", "E2D_ETCD_MAINTENANCE_WINDOW", Syntax.WINDOW)
+          .property("maintenanceWindow", Pid.CORE, Pid.COMPANION)
+          .means(
+              "Automatic [defragmentation](../repair/database-full.md) waits for this window, such as `Sat,Sun 02:00-04:00 Europe/Berlin`. Days and zone are optional (daily, UTC). Without it, a companion never defragments automatically.");
+
   public static final Key<String> ETCD_USER =
       key("etcd.user", "E2D_ETCD_USER", Syntax.parsed(TEXT, String::toString))
           .property("user", Pid.ETCD, Pid.DB)
@@ -369,8 +375,9 @@ public final class Keys {
 
   public static final Key<String> COMPANION_OF =
       key("companion.of", "E2D_COMPANION_OF", Syntax.<String>dependent(TEXT))
+          .property("companionOf", Pid.SNAPSHOT)
           .means(
-              "With `kubeadm`, `k3s`, `rke2` or the path of etcd's static pod manifest, the node is a [companion](../start/companion.md) of the etcd on this machine. The next five keys then have their defaults from there.");
+              "With `kubeadm`, `kubespray`, `k3s`, `rke2`, `systemd` or the path of etcd's static pod manifest, unit, environment file or configuration file, the node is a [companion](../start/companion.md) of the etcd on this machine. The next five keys then have their defaults from there.");
 
   public static final Key<List<String>> COMPANION_ENDPOINTS =
       key("companion.endpoints", "E2D_COMPANION_ENDPOINTS", Syntax.<List<String>>dependent(LIST))
@@ -398,6 +405,18 @@ public final class Keys {
               Syntax.<Optional<Path>>dependent(LITERAL))
           .means(
               "The companion reads this data directory of a member, and never writes to it. Without it, or with `off`, it answers from its backups and changes.");
+
+  public static final Key<Boolean> COMPANION_SAVE_FILES =
+      key("companion.saveFiles", "E2D_COMPANION_SAVE_FILES", Syntax.BOOLEAN)
+          .byDefault("false")
+          .property("saveFiles", Pid.SNAPSHOT)
+          .means(
+              "With `true`, the [control plane's files](../repair/control-plane.md) are saved with the backups. This requires `snapshot.encryption`.");
+
+  public static final Key<List<Path>> COMPANION_EXTRA_PATHS =
+      key("companion.extraPaths", "E2D_COMPANION_EXTRA_PATHS", Syntax.<List<Path>>dependent(LIST))
+          .property("extraPaths", Pid.SNAPSHOT)
+          .means("These files and directories are saved too. Paths are absolute, and a comma or space separates them only before a `/`.");
 
   public static final Key<Optional<String>> FOLLOW =
       key("follow", "E2D_FOLLOW", Syntax.<Optional<String>>dependent(TEXT))

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
+import sh.crit.e2d.config.internal.model.LiveUpdate;
 import sh.crit.e2d.testkit.net.TestPki;
 
 class CompanionKeysTest {
@@ -98,6 +99,55 @@ class CompanionKeysTest {
             .map(pid -> pid.replace("sh.crit.e2d.", ""))
             .sorted()
             .collect(Collectors.joining(" ")));
+  }
+
+  @Test
+  void filesAreSavedOnlyWithEncryption() throws Exception {
+    String saving = "companion: {of: K3s, saveFiles: true}";
+    assertRefused("requires encryption", saving + STORE);
+    TestPki pki = new TestPki(dir);
+    Configuration encrypted =
+        Loading.valid(saving + STORE.replace("}", ", encryption: true}")
+                + "tls: {caCert: %s, caKey: %s}".formatted(pki.caCert, dir.resolve("ca.key")));
+    Map<String, Object> snapshot = ConfigAdminProperties.of(encrypted).get("sh.crit.e2d.snapshot");
+    assertEquals(true, snapshot.get("saveFiles"));
+    assertEquals("k3s", snapshot.get("companionOf"));
+
+    Configuration untilRestart =
+        LiveUpdate.of(Loading.valid("companion: {of: k3s}" + STORE), encrypted).inForce();
+    assertFalse(untilRestart.get(Keys.SNAPSHOT_ENCRYPTION));
+    assertFalse(untilRestart.get(Keys.COMPANION_SAVE_FILES));
+  }
+
+  @Test
+  void extraPathsKeepTheirCommasAndSpaces() {
+    String yaml = "companion: {of: k3s, extraPaths: %s}" + STORE;
+    for (Configuration read :
+        List.of(
+            Loading.valid(yaml.formatted("['/etc/a, b', /etc/c d/]")),
+            Loading.valid(yaml.formatted("'/etc/a, b,/etc/c d,'")),
+            Loading.loaded("companion: {of: k3s}" + STORE,
+                Map.of("E2D_COMPANION_EXTRA_PATHS", "['/etc/a, b', '/etc/c d']")).configuration())) {
+      Object paths = ConfigAdminProperties.of(read).get("sh.crit.e2d.snapshot").get("extraPaths");
+      assertEquals(List.of("/etc/a, b", "/etc/c d"), List.of((String[]) paths));
+    }
+    assertRefused("is relative", yaml.formatted("[etc/a]"));
+    assertRefused("is the root directory", yaml.formatted("[/etc/..]"));
+  }
+
+  @Test
+  void nodesAndCompanionsGetTheWindow() {
+    String window = "Sat,Sun 02:00-04:00 Europe/Berlin";
+    String etcd = "etcd:\n  maintenanceWindow: " + window;
+    String companion = "companion: {of: k3s}" + STORE + etcd;
+    assertEquals(window, window("core", etcd));
+    assertEquals(window, window("companion", companion));
+    assertEquals("", window("companion", companion + "\n  defragment: false"));
+    assertRefused("is not a maintenance window", companion.replace("Berlin", "Bonn"));
+  }
+
+  private static Object window(String pid, String yaml) {
+    return ConfigAdminProperties.of(Loading.valid(yaml)).get("sh.crit.e2d." + pid).get("maintenanceWindow");
   }
 
   @Test

@@ -70,6 +70,7 @@ class PidPropertiesTest {
                 "zone",
                 "keepVolumes",
                 "defragmenting",
+"maintenanceWindow",
                 "follow",
                 "backupUrl"),
             "sh.crit.e2d.etcd",
@@ -130,6 +131,7 @@ class PidPropertiesTest {
                 "keepAtLeast",
                 "storeEndpoint",
                 "restoreFrom",
+"companionOf","saveFiles","extraPaths",
                 "caKey",
                 "dataDir",
                 "clientUrl"));

@@ -55,7 +55,7 @@ public final class ConfigCommand implements Command {
           Keys.CLUSTER_SIZE, "1 3 5 7",
           Keys.RECOVERY, "automatic manual",
           Keys.HEALING, "automatic manual",
-          Keys.COMPANION_OF, "kubeadm k3s rke2",
+          Keys.COMPANION_OF, "kubeadm kubespray k3s rke2 systemd",
           Keys.SNAPSHOT_INTERVAL, "auto",
           Keys.SNAPSHOT_COMPRESSION, "none gzip zstd",
           Keys.SNAPSHOT_FORMAT, "sealed e2d",

@@ -24,6 +24,7 @@ record DataRisks(Configuration before, Configuration after) {
             risks.bundles(),
             risks.members(),
             risks.companion(),
+            risks.savedFiles(),
             risks.dataDir())
         .flatMap(Optional::stream)
         .toList();
@@ -115,6 +116,12 @@ record DataRisks(Configuration before, Configuration after) {
     return when(
         before.isCompanion() && !after.isCompanion(),
         "This node stops being a companion, so it no longer backs up the etcd that it watched.");
+  }
+
+  private Optional<String> savedFiles() {
+    return when(
+        after.isCompanion() && decreases(Keys.COMPANION_SAVE_FILES),
+        "The control plane's files are no longer saved, and backups alone do not restore a lost control plane.");
   }
 
   private Optional<String> dataDir() {

@@ -25,9 +25,10 @@ public final class Refusals {
           Keys.RESTORE_FROM, "backup.restoreFrom",
           Keys.FOLLOW, "standby.follow",
           Keys.PLAIN_CLIENTS, "tls.plainClients",
-          Keys.SERVER_NAMES, "tls.serverNames",
-          Keys.COMPANION_OF, "companion.of",
-          Keys.COMPANION_ETCD_DATA_DIR, "companion.etcdDataDir");
+          Keys.SERVER_NAMES, "tls.serverNames");
+
+  private static final List<Key<?>> SAME_IN_CHART =
+      List.of(Keys.COMPANION_OF, Keys.COMPANION_ETCD_DATA_DIR, Keys.COMPANION_SAVE_FILES, Keys.COMPANION_EXTRA_PATHS);
 
   private Refusals() {}
 
@@ -71,6 +72,9 @@ public final class Refusals {
   }
 
   private static String inChart(SettingChange change) {
+    if (SAME_IN_CHART.contains(change.key())) {
+      return change.name();
+    }
     return IN_CHART.getOrDefault(
         change.key(), ("config." + change.name()).replace("config.snapshot.s3.", "backup.s3."));
   }

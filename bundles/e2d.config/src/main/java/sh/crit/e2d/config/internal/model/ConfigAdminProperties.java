@@ -97,6 +97,9 @@ public final class ConfigAdminProperties {
     put(Pid.SNAPSHOT, "database", database);
     put(Pid.SNAPSHOT, "companion", true);
     put(Pid.ETCD, "companion", true);
+    if (!from.get(Keys.ETCD_DEFRAGMENT)) {
+      put(Pid.COMPANION, "maintenanceWindow", "");
+    }
     put(Pid.ETCD, "caCert", from.get(Keys.COMPANION_CA_CERT));
     put(Pid.ETCD, "serverCert", from.get(Keys.COMPANION_CERT));
     put(Pid.ETCD, "serverKey", from.get(Keys.COMPANION_KEY));

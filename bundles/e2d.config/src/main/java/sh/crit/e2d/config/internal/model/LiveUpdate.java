@@ -77,6 +77,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
       Keys.all().stream()
           .filter(key -> key.fullName().startsWith("snapshot.") || key.equals(Keys.FOLLOW))
           .forEach(key -> values.put(key, running.get(key)));
+      values.put(Keys.COMPANION_SAVE_FILES, false);
       waiting.add(new Change("snapshot", "no encryption", "encryption"));
     }
     if (!needsRestart(Keys.HOST, running, fresh)) {

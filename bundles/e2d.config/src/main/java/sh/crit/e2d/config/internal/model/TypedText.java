@@ -21,6 +21,12 @@ public final class TypedText {
   /** The brackets of a list in JSON, not those of an IPv6 address. */
   private static final Pattern JSON = Pattern.compile("^\\[\\s*(?=[\"'])|(?<=[\"'])\\s*]$");
 
+  private static final Pattern SEPARATOR = Pattern.compile("[,;\\s]+");
+
+  /** A path may contain commas and spaces, so they separate only where the next path begins. */
+  private static final Pattern PATH_SEPARATOR =
+      Pattern.compile("(?<![,;\\s])[,;\\s]++(?=[" + QUOTES + "]?/|$)|\\R");
+
   private TypedText() {}
 
   /** The text with usual spaces. */
@@ -59,7 +65,8 @@ public final class TypedText {
   /** The values of a list in one text; empty for a text without any. */
   public static List<String> values(String text) {
     List<String> values = new ArrayList<>();
-    for (String part : JSON.matcher(spaced(text)).replaceAll("").split("[,;\\s]+", -1)) {
+    String list = JSON.matcher(spaced(text)).replaceAll("");
+    for (String part : (value(list).startsWith("/") ? PATH_SEPARATOR : SEPARATOR).split(list, -1)) {
       if (!value(part).isEmpty()) {
         values.add(value(part));
       }

@@ -13,6 +13,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.config.internal.model.MessageText;
 
 /**
  * Reads the keys of a companion, and finds those that contradict its promise to leave etcd alone.
@@ -32,7 +33,7 @@ final class CompanionValues {
 
   private static final Pattern USELESS =
       Pattern.compile(
-          "zone|(cluster|discovery)\\..*|listen\\.(client|peer|gossip)|etcd\\.defragment");
+          "zone|(cluster|discovery)\\..*|listen\\.(client|peer|gossip)");
 
   private CompanionValues() {}
 
@@ -40,6 +41,11 @@ final class CompanionValues {
   static boolean isCompanion(ValueParser values) {
     return Keys.all().stream()
         .anyMatch(key -> key.fullName().startsWith("companion.") && values.given(key));
+  }
+
+  /** A path as it was written, or a name in lower case. */
+  static String of(ValueParser values, Key<?> key) {
+    return values.parsed(key, "", text -> text.startsWith("/") ? text : text.toLowerCase(Locale.ROOT));
   }
 
   /** Each endpoint as a URL with scheme and port. */
@@ -70,6 +76,26 @@ final class CompanionValues {
     return values.isOff(key) ? Optional.empty() : PathValues.path(values, key);
   }
 
+  static List<Path> extraPaths(ValueParser values, Key<?> key) {
+    List<Path> paths = new ArrayList<>();
+    for (GivenValue.Scalar item :
+        values.draft().items(key).map(GivenValue.Items::items).orElse(List.of())) {
+      try {
+        Path path = PathValues.absolute(item.text(), Optional.empty());
+        if (path.getNameCount() == 0) {
+          values.refuse(key, item, "is the root directory; list the files or directories to save");
+        } else if (Files.notExists(path)) {
+          values.problems().warn(item.origin(), MessageText.quoted(item.text())
+              + " does not exist, or is hidden from the service; restore tests fail until it can be read");
+        }
+        paths.add(path);
+      } catch (IllegalArgumentException e) {
+        values.refuse(key, item, e.getMessage());
+      }
+    }
+    return paths.stream().distinct().toList();
+  }
+
   static void check(ValueParser values) {
     if (values.get(Keys.COMPANION_ENDPOINTS).isEmpty()
         && values.isValid(Keys.COMPANION_ENDPOINTS)
@@ -88,7 +114,22 @@ final class CompanionValues {
         values.warn(key, "has no effect on a companion; remove it");
       }
     }
+    if (values.given(Keys.ETCD_DEFRAGMENT) && !values.given(Keys.MAINTENANCE_WINDOW)) {
+      values.warn(Keys.ETCD_DEFRAGMENT, "has no effect on a companion without etcd.maintenanceWindow; remove it");
+    }
     requireOwnDirectory(values);
+    checkSavedFiles(values);
+  }
+
+  private static void checkSavedFiles(ValueParser values) {
+    boolean saves = values.get(Keys.COMPANION_SAVE_FILES);
+    if (saves && !values.get(Keys.SNAPSHOT_ENCRYPTION) && values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
+      values.refuse(
+          Keys.COMPANION_SAVE_FILES,
+          "requires encryption, because the files hold the cluster's private keys; set snapshot.encryption to true, with tls.caCert and tls.caKey");
+    } else if (!saves && !values.get(Keys.COMPANION_EXTRA_PATHS).isEmpty()) {
+      values.warn(Keys.COMPANION_EXTRA_PATHS, "has no effect without companion.saveFiles; set that to true");
+    }
   }
 
   /** Commands take an etcd on the node's data directory for their own, and would stop it. */

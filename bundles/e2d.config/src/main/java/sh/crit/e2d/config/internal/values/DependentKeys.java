@@ -38,12 +38,13 @@ final class DependentKeys {
     put(Keys.ETCD_FLAGS, EtcdFlags::read);
     put(Keys.ROOT_PASSWORD_FILE, PathValues::passwordFile);
     putServices();
-    put(Keys.COMPANION_OF, (values, key) -> values.parsed(key, "", text -> text));
+    put(Keys.COMPANION_OF, CompanionValues::of);
     put(Keys.COMPANION_ENDPOINTS, CompanionValues::endpoints);
     put(Keys.COMPANION_CA_CERT, PathValues::path);
     put(Keys.COMPANION_CERT, PathValues::path);
     put(Keys.COMPANION_KEY, PathValues::path);
     put(Keys.COMPANION_ETCD_DATA_DIR, CompanionValues::etcdDataDir);
+    put(Keys.COMPANION_EXTRA_PATHS, CompanionValues::extraPaths);
   }
 
   private void putServices() {

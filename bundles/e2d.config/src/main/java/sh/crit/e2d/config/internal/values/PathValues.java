@@ -93,7 +93,7 @@ public final class PathValues {
     }
   }
 
-  private static Path absolute(String text, Optional<Path> base) {
+  static Path absolute(String text, Optional<Path> base) {
     if (text.isEmpty()) {
       throw new IllegalArgumentException("is empty; write a path");
     }

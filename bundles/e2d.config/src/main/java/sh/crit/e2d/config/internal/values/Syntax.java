@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import sh.crit.e2d.common.time.MaintenanceWindow;
+import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.schema.ValueShape;
 
 /**
@@ -33,6 +35,9 @@ public record Syntax<T>(
       matching(
           "[\\w.-]{1,128}",
           "has characters that are not allowed, or none; use up to 128 letters, digits, - _ and .");
+
+  /** The text of a maintenance window; empty for none. */
+  public static final Syntax<String> WINDOW = parsed(ValueShape.LITERAL, Syntax::window);
 
   private static final Duration MIN = Duration.ofMillis(100);
   private static final Duration MAX_DURATION = Duration.ofDays(365);
@@ -84,6 +89,18 @@ public record Syntax<T>(
               + (zeroAllowed ? ", or 0 to switch it off" : ""));
     }
     return duration;
+  }
+
+  private static String window(String text) {
+    if (text.isEmpty()) {
+      return "";
+    }
+    try {
+      MaintenanceWindow.parse(text);
+      return text;
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("is not a maintenance window: " + MessageText.printable(e.getMessage()), e);
+    }
   }
 
   private static boolean flag(String text) {
