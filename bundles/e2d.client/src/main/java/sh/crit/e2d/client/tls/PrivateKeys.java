@@ -69,7 +69,8 @@ public final class PrivateKeys {
    */
   static byte[] pkcs8(Path file, String label, byte[] der) throws GeneralSecurityException {
     return switch (label) {
-      case "PRIVATE KEY" -> der;
+      // talosctl gives PKCS#8 a label of its own.
+      case "PRIVATE KEY", "ED25519 PRIVATE KEY" -> der;
       case "RSA PRIVATE KEY" -> wrap(RSA_ENCRYPTION, Der.element(Der.NULL), der);
       case "EC PRIVATE KEY" -> wrap(EC_PUBLIC_KEY, curve(der), der);
       case "OPENSSH PRIVATE KEY" ->

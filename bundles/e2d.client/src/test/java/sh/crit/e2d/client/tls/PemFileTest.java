@@ -61,10 +61,11 @@ class PemFileTest {
     assertTrue(PrivateKeys.match(read, pair.getPublic()));
   }
 
-  @Test
-  void readsEd25519() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"PRIVATE KEY", "ED25519 PRIVATE KEY"})
+  void readsEd25519(String label) throws Exception {
     KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-    Path file = write(block("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    Path file = write(block(label, pair.getPrivate().getEncoded()));
 
     assertTrue(PrivateKeys.match(PemFile.read(file).privateKey(), pair.getPublic()));
   }
