@@ -416,7 +416,8 @@ public final class Keys {
   public static final Key<List<Path>> COMPANION_EXTRA_PATHS =
       key("companion.extraPaths", "E2D_COMPANION_EXTRA_PATHS", Syntax.<List<Path>>dependent(LIST))
           .property("extraPaths", Pid.SNAPSHOT)
-          .means("These files and directories are saved too. Paths are absolute, and a comma or space separates them only before a `/`.");
+          .means(
+              "These files and directories are saved too. Paths are absolute, and a comma or space separates them only before a `/`.");
 
   public static final Key<Optional<String>> FOLLOW =
       key("follow", "E2D_FOLLOW", Syntax.<Optional<String>>dependent(TEXT))

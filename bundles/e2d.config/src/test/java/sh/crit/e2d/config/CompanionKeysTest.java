@@ -69,7 +69,9 @@ class CompanionKeysTest {
 
     Path client = Files.createFile(dir.resolve("healthcheck-client.crt"));
     assertEquals(Optional.of(client), load(yaml).configuration().get(Keys.COMPANION_CERT));
-    assertRefused("has no container", "companion: {of: " + client + "}" + STORE);
+    assertRefused("is empty", "companion: {of: " + client + "}" + STORE);
+    Files.writeString(manifest, "spec: {}");
+    assertRefused("has no container", yaml);
   }
 
   @Test
@@ -107,8 +109,11 @@ class CompanionKeysTest {
     assertRefused("requires encryption", saving + STORE);
     TestPki pki = new TestPki(dir);
     Configuration encrypted =
-        Loading.valid(saving + STORE.replace("}", ", encryption: true}")
-                + "tls: {caCert: %s, caKey: %s}".formatted(pki.caCert, dir.resolve("ca.key")));
+        Loading.valid(
+            saving
+                + STORE.replace("}", ", encryption: true}")
+                + "tls: {caCert: %s, caKey: %s}"
+                    .formatted(pki.caCert, Files.createFile(dir.resolve("ca.key"))));
     Map<String, Object> snapshot = ConfigAdminProperties.of(encrypted).get("sh.crit.e2d.snapshot");
     assertEquals(true, snapshot.get("saveFiles"));
     assertEquals("k3s", snapshot.get("companionOf"));
@@ -126,8 +131,10 @@ class CompanionKeysTest {
         List.of(
             Loading.valid(yaml.formatted("['/etc/a, b', /etc/c d/]")),
             Loading.valid(yaml.formatted("'/etc/a, b,/etc/c d,'")),
-            Loading.loaded("companion: {of: k3s}" + STORE,
-                Map.of("E2D_COMPANION_EXTRA_PATHS", "['/etc/a, b', '/etc/c d']")).configuration())) {
+            Loading.loaded(
+                    "companion: {of: k3s}" + STORE,
+                    Map.of("E2D_COMPANION_EXTRA_PATHS", "['/etc/a, b', '/etc/c d']"))
+                .configuration())) {
       Object paths = ConfigAdminProperties.of(read).get("sh.crit.e2d.snapshot").get("extraPaths");
       assertEquals(List.of("/etc/a, b", "/etc/c d"), List.of((String[]) paths));
     }
@@ -147,7 +154,9 @@ class CompanionKeysTest {
   }
 
   private static Object window(String pid, String yaml) {
-    return ConfigAdminProperties.of(Loading.valid(yaml)).get("sh.crit.e2d." + pid).get("maintenanceWindow");
+    return ConfigAdminProperties.of(Loading.valid(yaml))
+        .get("sh.crit.e2d." + pid)
+        .get("maintenanceWindow");
   }
 
   @Test

@@ -28,7 +28,11 @@ public final class Refusals {
           Keys.SERVER_NAMES, "tls.serverNames");
 
   private static final List<Key<?>> SAME_IN_CHART =
-      List.of(Keys.COMPANION_OF, Keys.COMPANION_ETCD_DATA_DIR, Keys.COMPANION_SAVE_FILES, Keys.COMPANION_EXTRA_PATHS);
+      List.of(
+          Keys.COMPANION_OF,
+          Keys.COMPANION_ETCD_DATA_DIR,
+          Keys.COMPANION_SAVE_FILES,
+          Keys.COMPANION_EXTRA_PATHS);
 
   private Refusals() {}
 

@@ -40,9 +40,10 @@ import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.internal.command.Settings;
 import sh.crit.e2d.config.internal.edit.Refusals;
 import sh.crit.e2d.config.internal.edit.SettingChange;
+import sh.crit.e2d.config.internal.external.ExternalEtcdFinder;
+import sh.crit.e2d.config.internal.external.ExternalEtcdWatch;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
-import sh.crit.e2d.config.internal.values.CompanionDefaults;
 import sh.crit.e2d.spi.discovery.NodeAddress;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
@@ -84,7 +85,7 @@ public final class ConfigurationPublisher
   private final BundleListener bundles = this::changed;
   private final SynchronousBundleListener plugins = this::declaring;
   private final ServiceRegistration<SynchronousConfigurationListener> writes;
-  private volatile Optional<ConfigFilePoller> manifest = Optional.empty();
+  private volatile Optional<ExternalEtcdWatch> external = Optional.empty();
   private volatile boolean rejected;
   private volatile boolean deactivated;
   private long polls;
@@ -118,7 +119,7 @@ public final class ConfigurationPublisher
         context.registerService(SynchronousConfigurationListener.class, this::written, null);
     List<Runnable> checks = new ArrayList<>(List.of(address::poll, this::retry));
     watch.ifPresent(file -> checks.add(file::poll));
-    checks.add(() -> manifest.ifPresent(ConfigFilePoller::poll));
+    checks.add(() -> external.ifPresent(ExternalEtcdWatch::poll));
     this.poller = new Poller(interval, checks);
   }
 
@@ -349,9 +350,10 @@ public final class ConfigurationPublisher
     rejected = !active.problems().isEmpty() && active.inForce().isPresent();
     if (active.problems().isEmpty()) {
       Configuration inForce = active.inForce().orElseThrow();
-      manifest =
-          CompanionDefaults.manifest(inForce.get(Keys.COMPANION_OF))
-              .map(file -> new ConfigFilePoller(file, this::recheck));
+      external =
+          Optional.of(
+              new ExternalEtcdWatch(
+                  inForce.get(Keys.COMPANION_OF), ExternalEtcdFinder::new, this::recheck));
       address.follow(active.applied().orElseThrow().isHostDetected() ? inForce.host() : null);
     }
   }

@@ -3,22 +3,22 @@ package sh.crit.e2d.config.internal.values;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.external.ExternalEtcd;
+import sh.crit.e2d.config.internal.external.ExternalEtcdFinder;
 import sh.crit.e2d.config.internal.model.GivenValue;
 
 /**
- * Gives a companion's keys their defaults, from the manifest or the usual places of the program
- * that runs etcd. They enter the draft like written values, so each is checked, and shows its
- * source.
+ * Gives a companion's keys their defaults, from etcd's own configuration or the usual places of the
+ * program that runs etcd. They enter the draft like written values, so each is checked, and shows
+ * its source.
  */
-public final class CompanionDefaults {
+final class CompanionDefaults {
 
-  private static final Path KUBEADM = Path.of("/etc/kubernetes/manifests/etcd.yaml");
   private static final Path KUBEADM_PKI = Path.of("/etc/kubernetes/pki/etcd");
   private static final String LOCAL = "https://127.0.0.1:2379";
 
@@ -33,14 +33,6 @@ public final class CompanionDefaults {
     this.values = values;
   }
 
-  /** The manifest that a value of {@code companion.of} stands for, if any. */
-  public static Optional<Path> manifest(String of) {
-    if (of.equalsIgnoreCase("kubeadm")) {
-      return Optional.of(KUBEADM);
-    }
-    return Optional.of(of).filter(text -> text.matches("/\\P{Cntrl}*")).map(Path::of);
-  }
-
   void offer() {
     offer(Keys.DATA_DIR, "/var/lib/e2d-companion");
     offer(Keys.SNAPSHOT_INTERVAL, "auto");
@@ -49,69 +41,86 @@ public final class CompanionDefaults {
   }
 
   private void offerPlaces(GivenValue.Scalar of) {
-    String word = of.text().toLowerCase(Locale.ROOT);
-    Optional<Path> manifest = manifest(of.text());
     origin = of.origin();
-    if (word.equals("k3s") || word.equals("rke2")) {
-      Path server = Path.of("/var/lib/rancher", word, "server");
-      offerFiles(
-          server.resolve("tls/etcd"), "server-ca.crt", "server-client", server.resolve("db/etcd"));
-    } else if (word.equals("kubeadm") && Files.notExists(KUBEADM)) {
-      // The manifest is moved away during a restore.
-      offerFiles(KUBEADM_PKI, "ca.crt", "healthcheck-client", Path.of("/var/lib/etcd"));
-    } else if (manifest.isPresent()) {
-      try {
-        offerPod(manifest.get(), EtcdManifest.read(manifest.get()));
-      } catch (IllegalArgumentException e) {
-        values.refuse(Keys.COMPANION_OF, manifest.get() + " " + e.getMessage());
+    String name = values.get(Keys.COMPANION_OF);
+    try {
+      new ExternalEtcdFinder()
+          .find(name)
+          .ifPresentOrElse(this::offerSettings, () -> offerUsualPlaces(name, of));
+    } catch (IllegalArgumentException e) {
+      values.refuse(Keys.COMPANION_OF, e.getMessage());
+    }
+  }
+
+  private void offerUsualPlaces(String name, GivenValue.Scalar of) {
+    switch (name) {
+      case "k3s", "rke2" -> {
+        Path server = Path.of("/var/lib/rancher", name, "server");
+        offerFiles(
+            server.resolve("tls/etcd"),
+            "server-ca.crt",
+            "server-client",
+            server.resolve("db/etcd"));
       }
-    } else {
-      values.refuse(
-          Keys.COMPANION_OF,
-          of,
-          "is not known; write kubeadm, k3s, rke2 or the absolute path of etcd's manifest, or else"
-              + " set companion.endpoints");
+      // The manifest is moved away during a restore.
+      case "kubeadm", "kubespray" ->
+          offerFiles(KUBEADM_PKI, "ca.crt", "healthcheck-client", Path.of("/var/lib/etcd"));
+      case "systemd" ->
+          values.refuse(
+              Keys.COMPANION_OF,
+              "etcd.service is not installed; install etcd, or write the path of its unit");
+      default ->
+          values.refuse(
+              Keys.COMPANION_OF,
+              of,
+              name.startsWith("/")
+                  ? "does not exist or is empty; write the path of etcd's manifest, unit, environment file or configuration file"
+                  : "is not known; write kubeadm, kubespray, k3s, rke2, systemd or an absolute path, or else set companion.endpoints");
     }
   }
 
   private void offerFiles(Path pki, String authority, String client, Path data) {
-    offerEndpoint(LOCAL);
+    offerEndpoints(List.of(LOCAL));
     offer(Keys.COMPANION_CA_CERT, pki.resolve(authority).toString());
     offerPair(pki.resolve(client + ".crt"), pki.resolve(client + ".key"));
     offer(Keys.COMPANION_ETCD_DATA_DIR, data.toString());
   }
 
-  private void offerPod(Path file, EtcdManifest pod) {
-    origin = new ValueOrigin(file.toString(), 0, "of etcd");
-    offerEndpoint(pod.endpoint());
-    pod.hostPath("data-dir").ifPresent(dir -> offer(Keys.COMPANION_ETCD_DATA_DIR, dir.toString()));
-    Optional<Path> authority = pod.hostPath("trusted-ca-file");
+  private void offerSettings(ExternalEtcd etcd) {
+    origin = new ValueOrigin(etcd.source().toString(), 0, "of etcd");
+    offerEndpoints(etcd.endpoints());
+    etcd.hostPath("data-dir").ifPresent(dir -> offer(Keys.COMPANION_ETCD_DATA_DIR, dir.toString()));
+    Optional<Path> authority = etcd.hostPath("trusted-ca-file");
     if (authority.isPresent()) {
       offer(Keys.COMPANION_CA_CERT, authority.get().toString());
       Path client = authority.get().resolveSibling("healthcheck-client.crt");
       if (Files.notExists(client)) {
         // kubeadm's server certificate is also one for a client, but not everybody's is.
         String side =
-            pod.hostPath("cert-file").filter(TlsClient::isForServersOnly).isPresent()
+            etcd.hostPath("cert-file").filter(TlsClient::isForServersOnly).isPresent()
                 ? "peer-"
                 : "";
-        pod.hostPath(side + "cert-file")
+        etcd.hostPath(side + "cert-file")
             .ifPresent(
-                cert -> pod.hostPath(side + "key-file").ifPresent(key -> offerPair(cert, key)));
+                cert -> etcd.hostPath(side + "key-file").ifPresent(key -> offerPair(cert, key)));
+      } else {
+        offerPair(client, client.resolveSibling("healthcheck-client.key"));
       }
-      offerPair(client, client.resolveSibling("healthcheck-client.key"));
     }
     List<GivenValue.Pair> limits =
         LIMITS.stream()
-            .flatMap(name -> pod.flag(name).map(v -> new GivenValue.Pair(name, scalar(v))).stream())
+            .flatMap(
+                name -> etcd.flag(name).map(v -> new GivenValue.Pair(name, scalar(v))).stream())
             .toList();
     values.draft().offer(Keys.ETCD_FLAGS, new GivenValue.Pairs(limits, origin));
   }
 
-  private void offerEndpoint(String url) {
+  private void offerEndpoints(List<String> urls) {
     values
         .draft()
-        .offer(Keys.COMPANION_ENDPOINTS, new GivenValue.Items(List.of(scalar(url)), origin));
+        .offer(
+            Keys.COMPANION_ENDPOINTS,
+            new GivenValue.Items(urls.stream().map(this::scalar).toList(), origin));
   }
 
   /** A certificate of the operator's own must not get the key of another. */

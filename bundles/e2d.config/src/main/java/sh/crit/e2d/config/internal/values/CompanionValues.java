@@ -32,8 +32,7 @@ final class CompanionValues {
           Keys.ROOT_PASSWORD_FILE, Keys.FOLLOW, Keys.RESTORE_FROM, Keys.BUNDLE_URL, Keys.CLIENTS);
 
   private static final Pattern USELESS =
-      Pattern.compile(
-          "zone|(cluster|discovery)\\..*|listen\\.(client|peer|gossip)");
+      Pattern.compile("zone|(cluster|discovery)\\..*|listen\\.(client|peer|gossip)");
 
   private CompanionValues() {}
 
@@ -45,7 +44,8 @@ final class CompanionValues {
 
   /** A path as it was written, or a name in lower case. */
   static String of(ValueParser values, Key<?> key) {
-    return values.parsed(key, "", text -> text.startsWith("/") ? text : text.toLowerCase(Locale.ROOT));
+    return values.parsed(
+        key, "", text -> text.startsWith("/") ? text : text.toLowerCase(Locale.ROOT));
   }
 
   /** Each endpoint as a URL with scheme and port. */
@@ -85,8 +85,12 @@ final class CompanionValues {
         if (path.getNameCount() == 0) {
           values.refuse(key, item, "is the root directory; list the files or directories to save");
         } else if (Files.notExists(path)) {
-          values.problems().warn(item.origin(), MessageText.quoted(item.text())
-              + " does not exist, or is hidden from the service; restore tests fail until it can be read");
+          values
+              .problems()
+              .warn(
+                  item.origin(),
+                  MessageText.quoted(item.text())
+                      + " does not exist, or is hidden from the service; restore tests fail until it can be read");
         }
         paths.add(path);
       } catch (IllegalArgumentException e) {
@@ -115,7 +119,9 @@ final class CompanionValues {
       }
     }
     if (values.given(Keys.ETCD_DEFRAGMENT) && !values.given(Keys.MAINTENANCE_WINDOW)) {
-      values.warn(Keys.ETCD_DEFRAGMENT, "has no effect on a companion without etcd.maintenanceWindow; remove it");
+      values.warn(
+          Keys.ETCD_DEFRAGMENT,
+          "has no effect on a companion without etcd.maintenanceWindow; remove it");
     }
     requireOwnDirectory(values);
     checkSavedFiles(values);
@@ -123,12 +129,16 @@ final class CompanionValues {
 
   private static void checkSavedFiles(ValueParser values) {
     boolean saves = values.get(Keys.COMPANION_SAVE_FILES);
-    if (saves && !values.get(Keys.SNAPSHOT_ENCRYPTION) && values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
+    if (saves
+        && !values.get(Keys.SNAPSHOT_ENCRYPTION)
+        && values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
       values.refuse(
           Keys.COMPANION_SAVE_FILES,
           "requires encryption, because the files hold the cluster's private keys; set snapshot.encryption to true, with tls.caCert and tls.caKey");
     } else if (!saves && !values.get(Keys.COMPANION_EXTRA_PATHS).isEmpty()) {
-      values.warn(Keys.COMPANION_EXTRA_PATHS, "has no effect without companion.saveFiles; set that to true");
+      values.warn(
+          Keys.COMPANION_EXTRA_PATHS,
+          "has no effect without companion.saveFiles; set that to true");
     }
   }
 

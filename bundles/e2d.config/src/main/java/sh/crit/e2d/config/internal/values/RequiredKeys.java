@@ -16,7 +16,9 @@ final class RequiredKeys {
     uselessWithout(Keys.BUNDLE_INTERVAL, Keys.BUNDLE_URL);
     uselessWithout(Keys.BUNDLE_KEEP, Keys.BUNDLE_URL);
     if (values.given(Keys.MAINTENANCE_WINDOW) && !values.get(Keys.ETCD_DEFRAGMENT)) {
-      values.warn(Keys.MAINTENANCE_WINDOW, "has no effect while etcd.defragment is false; remove one of the two");
+      values.warn(
+          Keys.MAINTENANCE_WINDOW,
+          "has no effect while etcd.defragment is false; remove one of the two");
     }
     needs(Keys.SERVER_CERT, Keys.SERVER_KEY, "the key of this certificate");
     needs(Keys.SERVER_KEY, Keys.SERVER_CERT, "the certificate of this key");

@@ -99,7 +99,8 @@ public record Syntax<T>(
       MaintenanceWindow.parse(text);
       return text;
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("is not a maintenance window: " + MessageText.printable(e.getMessage()), e);
+      throw new IllegalArgumentException(
+          "is not a maintenance window: " + MessageText.printable(e.getMessage()), e);
     }
   }
 

@@ -102,6 +102,25 @@ class SettingsOSGiTest extends PublisherFixture {
   }
 
   @Test
+  void aCompanionsPathsAndWindowChangeLive() throws Exception {
+    start(
+        FORMER
+            + "companion: {endpoints: [127.0.0.1]}\ndataDir: "
+            + directory.resolve("data")
+            + "\n");
+    run("set companion.extraPaths /etc/a,b,/etc/c etcd.maintenanceWindow 02:00-04:00");
+    Object paths = admin.getConfiguration(SNAPSHOT, "?").getProperties().get("extraPaths");
+    assertEquals(List.of("/etc/a,b", "/etc/c"), List.of((String[]) paths));
+    assertEquals(
+        "02:00-04:00",
+        admin
+            .getConfiguration("sh.crit.e2d.companion", "?")
+            .getProperties()
+            .get("maintenanceWindow"));
+    assertThrows(E2dException.class, () -> run("set companion.saveFiles true"));
+  }
+
+  @Test
   void setTellsWhenEachChangeTakesEffect() throws Exception {
     start("name: one # mine\n");
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.common.files.EnvironmentFile;
 import sh.crit.e2d.common.process.ProgramOutput;
 
 /**

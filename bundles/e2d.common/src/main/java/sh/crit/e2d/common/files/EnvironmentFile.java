@@ -1,4 +1,4 @@
-package sh.crit.e2d.launcher.internal.process;
+package sh.crit.e2d.common.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses variables as systemd's {@code EnvironmentFile=} does. */
-final class EnvironmentFile {
+public final class EnvironmentFile {
   private static final String QUOTED = "'([^']*)'|\"((?:\\\\.|[^\"\\\\])*+)\"";
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
@@ -19,7 +19,7 @@ final class EnvironmentFile {
 
   private EnvironmentFile() {}
 
-  static Map<String, String> parse(String text) {
+  public static Map<String, String> parse(String text) {
     Map<String, String> variables = new HashMap<>();
     Matcher line = ASSIGNMENT.matcher(text);
     while (line.find()) {
@@ -33,7 +33,7 @@ final class EnvironmentFile {
   }
 
   /** A file that is missing or that this user cannot read has no variables. */
-  static Map<String, String> read(Path file) {
+  public static Map<String, String> read(Path file) {
     try {
       return parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     } catch (IOException e) {

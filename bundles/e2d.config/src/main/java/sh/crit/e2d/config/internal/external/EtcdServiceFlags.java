@@ -1,0 +1,113 @@
+package sh.crit.e2d.config.internal.external;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import sh.crit.e2d.common.files.EnvironmentFile;
+
+/** Combines etcd's command line, environment and configuration file as etcd does. */
+final class EtcdServiceFlags {
+  private static final String PREFIX = "ETCD_";
+  private static final String DATA_DIR = "data-dir";
+
+  /** The sections of the configuration file, and the prefix of the corresponding flags. */
+  private static final Map<String, String> SECTIONS =
+      Map.of("client-transport-security", "", "peer-transport-security", "peer-");
+
+  private EtcdServiceFlags() {}
+
+  static ExternalEtcd ofUnit(ExternalFiles files, Path file, String text) {
+    SystemdUnit unit = new SystemdUnit(files, file, text);
+    Map<String, String> environment = unit.environment();
+    List<String> command = unit.command(environment);
+    environment.putAll(SystemdUnit.assignments(command.stream()));
+    Path directory = unit.workingDirectory();
+    Map<String, String> flags = flags(files, environment, command, directory);
+    requireSettings(file, flags);
+    flags.putIfAbsent(DATA_DIR, flags.getOrDefault("name", "default") + ".etcd");
+    flags.replaceAll(
+        (name, value) ->
+            name.matches(".*-(dir|file)") ? directory.resolve(value).toString() : value);
+    return etcd(file, flags);
+  }
+
+  /** Reads an environment file or a configuration file. Both are commonly called etcd.conf. */
+  static ExternalEtcd ofFile(ExternalFiles files, Path file, String text) {
+    Map<String, String> environment = EnvironmentFile.parse(text);
+    // Debian's unit passes this variable as etcd's arguments.
+    List<String> command = SystemdUnit.words(environment.getOrDefault("DAEMON_ARGS", "")).toList();
+    Map<String, String> flags = flags(files, environment, command, file.getParent());
+    if (flags.isEmpty()) {
+      flags = configured(ExternalFiles.yaml(text).orElse(Map.of()));
+    }
+    requireSettings(file, flags);
+    return etcd(file, flags);
+  }
+
+  /** With a configuration file, etcd ignores all other flags and variables. */
+  private static Map<String, String> flags(
+      ExternalFiles files, Map<String, String> environment, List<String> command, Path directory) {
+    Map<String, String> flags = new HashMap<>();
+    environment.forEach(
+        (name, value) -> {
+          if (name.startsWith(PREFIX)) {
+            put(
+                flags,
+                name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-'),
+                value);
+          }
+        });
+    ExternalEtcd.parseFlags(command).forEach((name, value) -> put(flags, name, value));
+    if (!flags.containsKey("config-file")) {
+      return flags;
+    }
+    Path file = directory.resolve(flags.get("config-file"));
+    return configured(
+        ExternalFiles.yaml(files.require(file))
+            .orElseThrow(() -> new IllegalArgumentException(file + " is not readable as YAML")));
+  }
+
+  private static Map<String, String> configured(Map<?, ?> document) {
+    Map<String, String> flags = new HashMap<>();
+    document.forEach((name, value) -> put(flags, String.valueOf(name), value));
+    SECTIONS.forEach(
+        (section, prefix) -> {
+          if (document.get(section) instanceof Map<?, ?> tls) {
+            tls.forEach((name, value) -> put(flags, prefix + name, value));
+          }
+        });
+    return flags;
+  }
+
+  private static void put(Map<String, String> flags, String name, Object value) {
+    if (value instanceof Number number) {
+      flags.put(name, Long.toString(number.longValue()));
+    } else if (value instanceof String text && !text.isEmpty()) {
+      flags.put(name, text);
+    }
+  }
+
+  /** With etcd's defaults for an unrelated file, the companion could back up the wrong etcd. */
+  private static void requireSettings(Path file, Map<String, String> flags) {
+    if (Stream.of(DATA_DIR, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE)
+        .noneMatch(flags::containsKey)) {
+      throw new IllegalArgumentException(
+          file
+              + " has no readable client URL or data directory of etcd; check the file, or set companion.endpoints instead");
+    }
+  }
+
+  /** With TLS, the advertised URL comes first, because the certificate may lack other addresses. */
+  private static ExternalEtcd etcd(Path file, Map<String, String> flags) {
+    flags.putIfAbsent(ExternalEtcd.LISTEN, "http://127.0.0.1:2379");
+    Stream<String> secure =
+        ExternalEtcd.urls(flags, ExternalEtcd.ADVERTISE, ExternalEtcd.LISTEN)
+            .filter(url -> url.startsWith("https:"));
+    List<String> endpoints =
+        Stream.concat(secure, ExternalEtcd.urls(flags, ExternalEtcd.LISTEN)).limit(1).toList();
+    return new ExternalEtcd(file, endpoints, flags, Map.of(file.getRoot(), file.getRoot()));
+  }
+}

@@ -1,0 +1,66 @@
+package sh.crit.e2d.config.internal.external;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds and reads the files that a value of {@code companion.of} stands for. For one search. */
+public final class ExternalEtcdFinder {
+  private static final Path MANIFEST = Path.of("/etc/kubernetes/manifests/etcd.yaml");
+
+  private final ExternalFiles files;
+
+  public ExternalEtcdFinder() {
+    this(Path.of("/"));
+  }
+
+  ExternalEtcdFinder(Path root) {
+    this.files = new ExternalFiles(root);
+  }
+
+  /**
+   * Returns etcd's settings; empty if there is no such file.
+   *
+   * @throws IllegalArgumentException with the name of a file and its problem
+   */
+  public Optional<ExternalEtcd> find(String of) {
+    for (Path file : candidates(of)) {
+      // A masked unit is empty, and so is a file that is being replaced.
+      Optional<String> text = files.read(file).filter(content -> !content.isEmpty());
+      if (text.isPresent()) {
+        return Optional.of(parse(file, text.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The files and directories on which the result depends, including missing ones. */
+  List<Path> consulted() {
+    return files.consulted();
+  }
+
+  private static List<Path> candidates(String of) {
+    return switch (of) {
+      case "kubeadm" -> List.of(MANIFEST);
+      // kubespray runs etcd as a service, as a static pod, or on other machines.
+      case "kubespray" ->
+          List.of(
+              Path.of("/etc/etcd.env"), MANIFEST, MANIFEST.resolveSibling("kube-apiserver.yaml"));
+      case "systemd" ->
+          SystemdUnit.DIRECTORIES.stream()
+              .map(directory -> directory.resolve("etcd.service"))
+              .toList();
+      default -> of.matches("/\\P{Cntrl}*") ? List.of(Path.of(of)) : List.of();
+    };
+  }
+
+  private ExternalEtcd parse(Path file, String text) {
+    if (file.toString().endsWith(".service")) {
+      return EtcdServiceFlags.ofUnit(files, file, text);
+    }
+    return ExternalFiles.yaml(text)
+        .filter(document -> document.containsKey("spec"))
+        .map(pod -> EtcdManifest.read(file, pod.get("spec")))
+        .orElseGet(() -> EtcdServiceFlags.ofFile(files, file, text));
+  }
+}

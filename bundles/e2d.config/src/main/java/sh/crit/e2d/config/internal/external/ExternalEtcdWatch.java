@@ -1,0 +1,55 @@
+package sh.crit.e2d.config.internal.external;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Detects changes of the files that configure an external etcd. It waits until two polls agree, so
+ * that a half-written file is ignored. For one thread at a time.
+ */
+public final class ExternalEtcdWatch {
+  private final String of;
+  private final Runnable changed;
+  private final Supplier<ExternalEtcdFinder> finders;
+  private List<Path> paths = List.of();
+  private List<String> reported = List.of();
+  private List<String> last = List.of();
+
+  public ExternalEtcdWatch(String of, Supplier<ExternalEtcdFinder> finders, Runnable changed) {
+    this.of = of;
+    this.finders = finders;
+    this.changed = changed;
+    search();
+  }
+
+  /** A missing file is no change, because a restore moves the manifest away. */
+  public void poll() {
+    List<String> now = stamps();
+    boolean settled = now.equals(last);
+    last = now;
+    if (settled && !now.equals(reported) && search()) {
+      changed.run();
+    }
+  }
+
+  /** Updates the watched paths, and returns whether there are settings or a problem to report. */
+  private boolean search() {
+    ExternalEtcdFinder finder = finders.get();
+    try {
+      return finder.find(of).isPresent();
+    } catch (IllegalArgumentException e) {
+      return true;
+    } finally {
+      paths = finder.consulted();
+      reported = stamps();
+    }
+  }
+
+  private List<String> stamps() {
+    return paths.stream()
+        .map(Path::toFile)
+        .map(file -> file.lastModified() + " " + file.length())
+        .toList();
+  }
+}
