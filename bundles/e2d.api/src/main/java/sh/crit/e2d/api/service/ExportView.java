@@ -1,6 +1,7 @@
 package sh.crit.e2d.api.service;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A state that was written as a snapshot file.
@@ -14,6 +15,7 @@ import java.util.List;
  * @param notes what else the operator must know, one line each
  * @param clusterId of the cluster whose data it holds; empty if it is not known
  * @param node the name of the node that made the backup; empty if it is not known
+ * @param controlPlane the files of the control plane; empty unless they were requested
  */
 public record ExportView(
     String file,
@@ -24,10 +26,35 @@ public record ExportView(
     long raisedRevision,
     List<String> notes,
     String clusterId,
-    String node) {
+    String node,
+    Optional<ControlPlaneView> controlPlane) {
 
   public ExportView {
     notes = List.copyOf(notes);
+  }
+
+  /** A state without the files of the control plane. */
+  public ExportView(
+      String file,
+      long bytes,
+      String state,
+      long revision,
+      String time,
+      long raisedRevision,
+      List<String> notes,
+      String clusterId,
+      String node) {
+    this(
+        file,
+        bytes,
+        state,
+        revision,
+        time,
+        raisedRevision,
+        notes,
+        clusterId,
+        node,
+        Optional.empty());
   }
 
   /** A state whose origin is not known. */
@@ -40,5 +67,20 @@ public record ExportView(
       long raisedRevision,
       List<String> notes) {
     this(file, bytes, state, revision, time, raisedRevision, notes, "", "");
+  }
+
+  /** The same state with the files of the control plane. */
+  public ExportView with(ControlPlaneView files) {
+    return new ExportView(
+        file,
+        bytes,
+        state,
+        revision,
+        time,
+        raisedRevision,
+        notes,
+        clusterId,
+        node,
+        Optional.of(files));
   }
 }

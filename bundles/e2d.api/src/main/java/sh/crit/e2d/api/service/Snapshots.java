@@ -148,6 +148,24 @@ public interface Snapshots {
   }
 
   /**
+   * Exports a state, and the files that a control plane machine had then. If no saved files fit the
+   * data, the snapshot and the closest files are still written, and the result has the problems.
+   *
+   * @param directory for the files; must not exist yet
+   */
+  default ExportView exportControlPlane(
+      String id, String at, Path to, Path directory, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups have no control plane files");
+  }
+
+  /** Whether this node saves the control plane files, in one line, or empty. Never blocks. */
+  default String controlPlaneState() {
+    return "";
+  }
+
+  /**
    * Copies the store as it was at a time into an empty one, and verifies the copy. The store has to
    * keep old versions, and is only read. Objects that cannot be read are reported as problems. The
    * same call resumes an incomplete copy.
@@ -262,7 +280,24 @@ public interface Snapshots {
    * @param compared whether number and hash were compared with those of the member, and not only
    *     the revision
    * @param millis how long it took
+   * @param notes what was found out about the control plane files, one line each
    */
   record Drill(
-      BackupView backup, long revision, long keys, String hash, boolean compared, long millis) {}
+      BackupView backup,
+      long revision,
+      long keys,
+      String hash,
+      boolean compared,
+      long millis,
+      List<String> notes) {
+    public Drill {
+      notes = List.copyOf(notes);
+    }
+
+    /** A result without notes. */
+    public Drill(
+        BackupView backup, long revision, long keys, String hash, boolean compared, long millis) {
+      this(backup, revision, keys, hash, compared, millis, List.of());
+    }
+  }
 }

@@ -31,6 +31,12 @@ import sh.crit.e2d.spi.command.CommandSpec;
       "--url URL: the store to read (snapshot.file)",
       "--key FILE: the key of encrypted backups (tls.caKey)"
     })
+@CommandSpec(
+    name = "snapshot drill",
+    flags = {
+      "--url URL: tests this store, without a running node",
+      "--key FILE: the key of encrypted backups (tls.caKey)"
+    })
 @CommandSpec(name = "usage")
 @CommandSpec(name = "history")
 @CommandSpec(name = "diff")
@@ -38,11 +44,18 @@ record StandaloneCommands(ProgramContext context) implements ProgramCommand {
 
   @Override
   public int run(Call call) throws E2dException {
-    boolean ofStore = call.name().startsWith("snapshot ");
-    if (!ofStore && !call.has("--file") && !call.has("--to-file")) {
+    if (needsNode(call)) {
       return new RemoteCommands(context).ask(call);
     }
     return alone(call, context.choice(call), context.around().out());
+  }
+
+  private static boolean needsNode(Call call) {
+    return switch (call.name()) {
+      case "snapshot export", "snapshot rescue" -> false;
+      case "snapshot drill" -> !call.has("--url") && !call.has("--key");
+      default -> !call.has("--file") && !call.has("--to-file");
+    };
   }
 
   /** Runs a command of the bundles in this process. */

@@ -53,6 +53,7 @@
  * RecordingLoop             Recorder stores changes, and reports a rollback without waiting
  * RecordingCheck            checks on every node, independently, that changes arrive
  * BackupScheduler, commands BackupRunner makes and deletes backups, one at a time
+ * FileRounds                saves the control plane files on every companion
  * the other *Rounds         leases, merging, the disk, the status, a member without a quorum
  * </pre>
  *

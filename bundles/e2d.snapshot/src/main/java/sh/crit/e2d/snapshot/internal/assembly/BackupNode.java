@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.HistoryReader;
 import sh.crit.e2d.snapshot.internal.owner.FirstListing;
 import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
@@ -52,7 +53,8 @@ public final class BackupNode {
     KnownStore known = store.known;
     ownership = store.hasCore() ? new FirstListing(writing.owner, known, timing) : writing.owner;
     Path drills = settings.files().home().resolve("drill");
-    tester = new RestoreTester(store.fetcher, store.points, parts, drills, timing);
+    tester =
+        new RestoreTester(store.fetcher, store.points, parts, store.controlPlane, drills, timing);
     service = new SnapshotService(known, writing.runner, store.tools(writing, tester), timing);
     offers =
         new BackupOffers(
@@ -82,6 +84,10 @@ public final class BackupNode {
 
   public SnapshotService service() {
     return service;
+  }
+
+  public ControlPlaneBackups controlPlane() {
+    return store.controlPlane;
   }
 
   public BackupOffers offers() {

@@ -69,7 +69,11 @@ enum BackupRole {
     Runnable start(StoreParts store, WritingParts writing) {
       CompanionRounds rounds = new CompanionRounds(writing.owner, store.member);
       rounds.start(store.timing);
-      return rounds::close;
+      Runnable stopFiles = store.controlPlane.start(store.timing);
+      return () -> {
+        rounds.close();
+        stopFiles.run();
+      };
     }
   };
 
@@ -79,6 +83,6 @@ enum BackupRole {
 
   abstract BackupDuty duty(StoreParts store);
 
-  /** Starts the loop that only this role has, and returns what stops it. */
+  /** Starts the loops that only this role has, and returns what stops them. */
   abstract Runnable start(StoreParts store, WritingParts writing);
 }

@@ -5,6 +5,7 @@ import java.util.random.RandomGenerator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
@@ -58,6 +59,7 @@ final class StoreParts {
   final BackupReader reader;
   final Pruner pruner;
   final Fetcher fetcher;
+  final ControlPlaneBackups controlPlane;
 
   StoreParts(BackupSettings settings, NodeParts parts, Timing timing, RandomGenerator random) {
     this.settings = settings;
@@ -79,7 +81,10 @@ final class StoreParts {
     known = plain.seenFrom(history::viewpoint);
     source = RestoreSource.of(settings, known);
     reader = new BackupReader(parts.cipher(), settings.caKey());
-    pruner = new Pruner(settings, points, timing);
+    pruner = new Pruner(settings, settings.companion(), points, timing);
+    controlPlane =
+        new ControlPlaneBackups(
+            settings, settings.companion(), known, member, parts.cipher(), timing);
     fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
   }
@@ -124,9 +129,17 @@ final class StoreParts {
         new Unpacker(fetcher, points, parts.restore(), users, timing, random::nextInt),
         new StoreOutlook(known, writing.survey::refresh, new Spans(chains), traffic, timing),
         new StateExporter(
-            fetcher, points, users, owner, known.encrypted(), timing, random::nextInt),
+            fetcher,
+            points,
+            users,
+            owner,
+            controlPlane,
+            known.encrypted(),
+            timing,
+            random::nextInt),
         new Rescuer(known.url(), parts.stores(), reader, chunks, timing),
         new StoreCheck(settings, parts.stores(), timing, random::nextInt),
+        controlPlane,
         writing.duty::view);
   }
 }

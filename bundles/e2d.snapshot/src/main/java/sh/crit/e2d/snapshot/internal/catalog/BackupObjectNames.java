@@ -131,6 +131,11 @@ public record BackupObjectNames(String newest) {
     return folder() + "incomplete-rescue" + UNREAD;
   }
 
+  /** The folder of the control plane files, ending in a slash. e2d 1.0.0 never lists it. */
+  public String files() {
+    return newest + ".files/";
+  }
+
   /** The object that says which backup was published. */
   public String pointer() {
     return folder() + "newest.json";

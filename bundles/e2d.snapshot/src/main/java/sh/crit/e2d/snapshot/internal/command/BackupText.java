@@ -6,6 +6,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.ControlPlaneView;
 import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.api.service.RescueView;
 import sh.crit.e2d.api.service.Snapshots;
@@ -44,6 +45,7 @@ public final class BackupText {
    * @param problem why the last attempt failed; empty if it did not
    * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
    * @param reach up to where changes after the newest backup are stored; empty if none are
+   * @param controlPlane whether the control plane files are saved; may be empty
    */
   public record State(
       String url,
@@ -52,8 +54,9 @@ public final class BackupText {
       String nextTime,
       String reach,
       Optional<BackupOutlook.Restorable> restorable,
-      Optional<BackupOutlook.Traffic> traffic) {
-    public static State of(Snapshots.State state, BackupOutlook outlook) {
+      Optional<BackupOutlook.Traffic> traffic,
+      String controlPlane) {
+    public static State of(Snapshots.State state, BackupOutlook outlook, String controlPlane) {
       return new State(
           state.url(),
           Optional.ofNullable(state.newest()),
@@ -61,7 +64,8 @@ public final class BackupText {
           state.nextTime(),
           state.reach(),
           outlook.restorable(),
-          outlook.traffic());
+          outlook.traffic(),
+          controlPlane);
     }
   }
 
@@ -116,6 +120,7 @@ public final class BackupText {
     page.field("stored at", state.url());
     page.time("next backup", state.nextTime().isEmpty() ? NOT_HERE : state.nextTime());
     page.field("changes", state.reach());
+    page.field("control plane", state.controlPlane());
     state.restorable().ifPresent(stored -> addRestorable(page, stored, screen));
     state.traffic().ifPresent(traffic -> page.field("last 24 hours", traffic(traffic)));
     if (state.newest().isPresent()) {
@@ -170,6 +175,7 @@ public final class BackupText {
     page.field("keys", Long.toString(drilled.keys()));
     page.field("hash", drilled.hash());
     page.field("compared", drilled.compared() ? "revision, keys and hash" : "only the revision");
+    page.list("notes", TextStyle.PLAIN, drilled.notes());
     add(page.gap(), drilled.backup());
     return page.text();
   }
@@ -199,15 +205,30 @@ public final class BackupText {
   /** The result of an export. */
   public static String exported(ExportView view, TextLayout screen) {
     String time = view.time().isEmpty() ? "" : ", of " + screen.time(view.time());
-    return new TextBuilder(screen)
-        .field("file", view.file() + " (" + HumanText.size(view.bytes()) + ")")
-        .field("state", view.revision() == 0 ? "" : "revision " + view.revision() + time)
-        .field("cluster", orElse(view.clusterId(), "unknown"))
-        .field("from", view.state())
-        .field("made by", view.node())
-        .field("raised to", "revision " + view.raisedRevision() + ", marked as compacted")
-        .list("notes", TextStyle.WARN, view.notes())
-        .text();
+    TextBuilder page =
+        new TextBuilder(screen)
+            .field("file", view.file() + " (" + HumanText.size(view.bytes()) + ")")
+            .field("state", view.revision() == 0 ? "" : "revision " + view.revision() + time)
+            .field("cluster", orElse(view.clusterId(), "unknown"))
+            .field("from", view.state())
+            .field("made by", view.node())
+            .field("raised to", "revision " + view.raisedRevision() + ", marked as compacted")
+            .list("notes", TextStyle.WARN, view.notes());
+    view.controlPlane().ifPresent(files -> addControlPlane(page, files));
+    return page.text();
+  }
+
+  private static void addControlPlane(TextBuilder page, ControlPlaneView files) {
+    page.gap()
+        .field("control plane", files.directory())
+        .field("machine", TextStyle.STRONG, files.node())
+        .time("saved", files.time())
+        .list("notes", TextStyle.PLAIN, files.notes())
+        .list("problems", TextStyle.BAD, files.problems());
+    if (!files.steps().isEmpty()) {
+      page.field("next steps", "below, and in " + files.directory() + "/steps.txt").gap();
+      files.steps().forEach(line -> page.copyable(TextStyle.PLAIN, line));
+    }
   }
 
   /** What can be restored from the copy of a store's past. */

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.probes.DoctorText;
 import sh.crit.e2d.spi.command.Call;
@@ -74,6 +75,7 @@ import sh.crit.e2d.spi.command.TextLayout;
     arguments = "[BACKUP]",
     flags = {
       "--file FILE: the snapshot file to create",
+      "--control-plane DIR: a new directory for the saved Kubernetes files and the restore steps",
       "--at TIME: the state at this time, for example 2026-01-02T03:04:05Z, 10m or a revision"
     },
     required = "--file",
@@ -124,11 +126,7 @@ public final class SnapshotCommand implements Command {
       case "snapshot status" -> status();
       case "snapshot drill" ->
           new CommandResult<>(snapshots.drill(id, progress), BackupText::drilled);
-      case "snapshot export" -> {
-        Path file = call.path(call.value("--file")).orElseThrow();
-        yield new CommandResult<>(
-            snapshots.export(id, call.value("--at"), file, progress), BackupText::exported);
-      }
+      case "snapshot export" -> export(call);
       case "snapshot rescue" ->
           new CommandResult<>(
               snapshots.rescue(call.value("--at"), call.value("--to"), progress),
@@ -148,6 +146,19 @@ public final class SnapshotCommand implements Command {
     };
   }
 
+  private CommandResult<ExportView> export(Call call) throws E2dException {
+    Path file = call.path(call.value("--file")).orElseThrow();
+    Optional<Path> directory = call.path(call.value("--control-plane"));
+    String at = call.value("--at");
+    return new CommandResult<>(
+        directory.isEmpty()
+            ? snapshots.export(call.argument(), at, file, call.progress())
+            : snapshots.exportControlPlane(
+                call.argument(), at, file, directory.get(), call.progress()),
+        BackupText::exported,
+        view -> view.controlPlane().map(files -> files.problems().isEmpty()).orElse(true));
+  }
+
   private static CommandResult<BackupView> one(BackupView backup) {
     return new CommandResult<>(backup, BackupText::one);
   }
@@ -155,7 +166,7 @@ public final class SnapshotCommand implements Command {
   private CommandResult<BackupText.State> status() {
     BackupOutlook outlook = outlook();
     return new CommandResult<>(
-        BackupText.State.of(snapshots.state(), outlook),
+        BackupText.State.of(snapshots.state(), outlook, snapshots.controlPlaneState()),
         BackupText::state,
         state -> state.problem().isEmpty());
   }

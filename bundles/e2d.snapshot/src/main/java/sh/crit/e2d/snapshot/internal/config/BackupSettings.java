@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
@@ -45,7 +46,8 @@ public record BackupSettings(
     Duration keepChanges,
     boolean companion,
     Path database,
-    Optional<String> restoreFrom) {
+    Optional<String> restoreFrom,
+    FileSettings controlPlane) {
 
   /** The lowest levels, to leave the processor to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
@@ -55,6 +57,40 @@ public record BackupSettings(
   private static final Duration AUTO_DELTA_INTERVAL = Duration.ofSeconds(10);
   private static final Duration AUTO_KEEP_CHANGES = Duration.ofDays(7);
   private static final long NOT_SET = -1;
+
+  /** Settings that save no files of a control plane. */
+  public BackupSettings(
+      String url,
+      Duration interval,
+      BackupFormat form,
+      Optional<Path> caKey,
+      NodeFiles files,
+      String clientUrl,
+      Duration drillInterval,
+      RetentionPolicy retention,
+      Duration deltaInterval,
+      boolean auto,
+      Duration keepChanges,
+      boolean companion,
+      Path database,
+      Optional<String> restoreFrom) {
+    this(
+        url,
+        interval,
+        form,
+        caKey,
+        files,
+        clientUrl,
+        drillInterval,
+        retention,
+        deltaInterval,
+        auto,
+        keepChanges,
+        companion,
+        database,
+        restoreFrom,
+        FileSettings.OFF);
+  }
 
   /**
    * Converts the properties of Config Admin.
@@ -93,7 +129,18 @@ public record BackupSettings(
         keepChanges(config),
         config.companion(),
         config.database().isEmpty() ? files.database() : Path.of(config.database()),
-        Optional.of(config.restoreFrom()).filter(url -> !url.isEmpty()));
+        Optional.of(config.restoreFrom()).filter(url -> !url.isEmpty()),
+        controlPlane(config));
+  }
+
+  private static FileSettings controlPlane(SnapshotConfig config) throws E2dException {
+    if (config.saveFiles() && !config.encryption()) {
+      throw wrong("companion.saveFiles", "true", "needs snapshot.encryption");
+    }
+    return new FileSettings(
+        config.saveFiles(),
+        config.companionOf(),
+        Stream.of(config.extraPaths()).filter(path -> !path.isEmpty()).map(Path::of).toList());
   }
 
   private static Duration keepChanges(SnapshotConfig config) throws E2dException {
@@ -234,5 +281,14 @@ public record BackupSettings(
     @AttributeDefinition(
         description = "on a companion, the database file of a member; empty for none")
     String database() default "";
+
+    @AttributeDefinition(description = "whether a companion saves the control plane files")
+    boolean saveFiles() default false;
+
+    @AttributeDefinition(description = "companion.of: the system that runs etcd; may be empty")
+    String companionOf() default "";
+
+    @AttributeDefinition(description = "further files and directories to save", required = false)
+    String[] extraPaths() default {};
   }
 }

@@ -24,6 +24,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
+import sh.crit.e2d.snapshot.internal.controlplane.FileRetention;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.Point;
@@ -94,6 +95,7 @@ public record Copier(
       noteUsers(Point.of(wanted), from, entry, there);
       Entry copied = copy(from, wanted.object(), entry, there, progress);
       LeaseStore.copy(from.store(), there.store(), wanted.origin().clusterId());
+      FileRetention.copy(from, there, wanted, progress);
       // Users may have changed before the last chunks that were copied.
       Optional<String> warning = noteUsers(reached(from, wanted), from, copied, there).warning();
       warning.ifPresent(text -> progress.accept("warning: backup " + entry.id() + " " + text));

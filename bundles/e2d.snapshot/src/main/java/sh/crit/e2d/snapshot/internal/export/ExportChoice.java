@@ -69,6 +69,14 @@ record ExportChoice(
         : points.byTime(catalog, listing, now).note(state, time(at));
   }
 
+  /** Returns the time that was asked for; empty if a backup or a revision was. */
+  Optional<Instant> wantedTime(String id, String at) throws E2dException {
+    if (at.isEmpty()) {
+      return id.isEmpty() ? Optional.of(now) : Optional.empty();
+    }
+    return TypedTime.isRevision(at) ? Optional.empty() : Optional.of(time(at));
+  }
+
   private Instant time(String typed) throws E2dException {
     try {
       return TypedTime.parse(typed, now.atZone(ZoneId.systemDefault()));

@@ -37,6 +37,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.lease.LeaseFates;
@@ -69,6 +70,7 @@ public record StateExporter(
     Points points,
     MemberUsers users,
     ExportOwner owner,
+    ControlPlaneBackups controlPlane,
     boolean encrypted,
     InstantSource clock,
     IntSupplier random) {
@@ -82,16 +84,23 @@ public record StateExporter(
       List<Point> ways,
       boolean named,
       boolean rewinds,
-      Optional<String> note) {}
+      Optional<String> note,
+      Optional<Instant> time) {}
 
   /** A state, and what the time since then has made of it. */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
   /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
-  public ExportView export(Catalog catalog, String id, String at, Path to, Consumer<String> lines)
+  public ExportView export(
+      Catalog catalog,
+      String id,
+      String at,
+      Path to,
+      Optional<Path> directory,
+      Consumer<String> lines)
       throws E2dException {
     Path target = to.toAbsolutePath().normalize();
-    Unpacker.requireNew(target, "file");
+    requireNew(target, directory);
     Unpacker.deleteLeftovers(target);
     Listing listing = catalog.confirmedListing().seenFrom(Viewpoint.NONE);
     try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
@@ -118,11 +127,32 @@ public record StateExporter(
               ways,
               !id.isEmpty(),
               !(id + at).isEmpty(),
-              choice.note(ways.get(0), at));
-      return exportFound(catalog, found, target, RestoreMeter.untimed(lines));
+              choice.note(ways.get(0), at),
+              choice.wantedTime(id, at));
+      ExportView view = exportFound(catalog, found, target, RestoreMeter.untimed(lines));
+      return directory.isEmpty() ? view : withFiles(catalog, found, view, directory.get());
     } catch (E2dException e) {
       throw Restore.askingForKeyFlag(e);
     }
+  }
+
+  private static void requireNew(Path file, Optional<Path> directory) throws E2dException {
+    if (directory.isPresent()) {
+      if (file.startsWith(directory.get())) {
+        throw Points.badUsage(
+            file.toString(), "--file must be outside the new directory of --control-plane");
+      }
+      Unpacker.requireNew(directory.get(), "directory");
+    }
+    Unpacker.requireNew(file, "file");
+  }
+
+  private ExportView withFiles(Catalog catalog, Found found, ExportView view, Path directory)
+      throws E2dException {
+    Entry base = found.ways().get(0).chain().base();
+    Instant written = view.time().isEmpty() ? base.time() : Instant.parse(view.time());
+    Instant time = found.time().orElse(written);
+    return view.with(controlPlane.export(catalog, base, time, Path.of(view.file()), directory));
   }
 
   private ExportView exportFound(Catalog catalog, Found found, Path target, RestoreMeter progress)

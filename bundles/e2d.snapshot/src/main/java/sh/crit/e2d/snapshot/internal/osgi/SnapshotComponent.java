@@ -41,6 +41,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.notice.WarningSource;
 import sh.crit.e2d.spi.owner.StoreOwnership;
 import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.ControlPlanes;
 import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -135,6 +136,18 @@ public final class SnapshotComponent {
 
   void unsetComparison(DataComparison gone) {
     node.unbind(gone);
+  }
+
+  @Reference(
+      cardinality = ReferenceCardinality.OPTIONAL,
+      policy = ReferencePolicy.DYNAMIC,
+      unbind = "unsetControlPlanes")
+  void setControlPlanes(ControlPlanes present) {
+    node.controlPlane().bind(present);
+  }
+
+  void unsetControlPlanes(ControlPlanes gone) {
+    node.controlPlane().unbind(gone);
   }
 
   @Reference(

@@ -119,6 +119,7 @@ public record Rescuer(
         List.of(
             names.folder(),
             names.changes(),
+            names.files(),
             names.newest() + ".leases/",
             names.newest() + ".standby/succession.json")) {
       past.add(prefix);

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
@@ -18,6 +19,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
@@ -42,7 +44,12 @@ import sh.crit.e2d.spi.snapshot.RestoreMeter;
  * @param directory for the scratch files of this object alone; created when needed
  */
 public record RestoreTester(
-    Fetcher fetcher, Points points, NodeParts parts, Path directory, Timing clock) {
+    Fetcher fetcher,
+    Points points,
+    NodeParts parts,
+    ControlPlaneBackups controlPlane,
+    Path directory,
+    Timing clock) {
 
   /**
    * Tests a backup. Only one test may run at a time, so that remains of a killed one can be
@@ -68,13 +75,17 @@ public record RestoreTester(
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
     try {
-      Tested base = catalog.recordingDamage(backup, () -> restored(catalog, backup, progress));
+      FileCheck files = new FileCheck(controlPlane, point);
+      Tested base =
+          catalog.recordingDamage(backup, () -> restored(catalog, backup, files, progress));
       // The backup itself is intact, so any later problem concerns the changes.
-      EtcdContent.Proof found = point.replays() ? replayed(catalog, point, progress) : base.found();
+      EtcdContent.Proof found =
+          point.replays() ? replayed(catalog, point, files, progress) : base.found();
       if (newest) {
         point.chain().requireWhole();
       }
       requireUndoubted(point, catalog);
+      List<String> notes = files.requirePassed();
       Instant end = clock.instant();
       long millis = Duration.between(begin, end).toMillis();
       Entry.RestoreTest test =
@@ -88,13 +99,18 @@ public record RestoreTester(
           found.keys(),
           HexId.format(found.hash()),
           base.compared() && !point.replays(),
-          millis);
+          millis,
+          notes);
     } catch (E2dException e) {
-      if (e.code() == ErrorCode.SNAPSHOT_DAMAGED && !backup.isForeign()) {
-        Entry.RestoreTest failed = Entry.RestoreTest.failed(clock.instant(), e.getMessage());
-        catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
-      }
+      recordIfDamaged(catalog, backup, e);
       throw e;
+    }
+  }
+
+  private void recordIfDamaged(Catalog catalog, Entry backup, E2dException e) {
+    if (e.code() == ErrorCode.SNAPSHOT_DAMAGED && !backup.isForeign()) {
+      Entry.RestoreTest failed = Entry.RestoreTest.failed(clock.instant(), e.getMessage());
+      catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
     }
   }
 
@@ -142,7 +158,8 @@ public record RestoreTester(
     T ask(String endpoint, Report report) throws E2dException;
   }
 
-  private <T> T asked(Catalog catalog, Point point, RestoreMeter progress, Question<T> question)
+  private <T> T asked(
+      Catalog catalog, Point point, FileCheck files, RestoreMeter progress, Question<T> question)
       throws E2dException {
     clean();
     try {
@@ -150,6 +167,7 @@ public record RestoreTester(
       Path database = directory.resolve("database");
       Report report =
           fetcher.fetch(catalog.store(), point, database, Fetcher.Purpose.TEST, progress);
+      files.inspect(catalog, point, database);
       progress.accept("backup " + point.id() + " is unpacked; starting a scratch etcd on it");
       progress.begin(Phase.CREATING, 1);
       boolean hashed = report.database().proven();
@@ -163,9 +181,10 @@ public record RestoreTester(
     }
   }
 
-  private EtcdContent.Proof replayed(Catalog catalog, Point point, RestoreMeter progress)
-      throws E2dException {
-    EtcdContent.Proof found = asked(catalog, point, progress, (etcd, report) -> prove(etcd, 0));
+  private EtcdContent.Proof replayed(
+      Catalog catalog, Point point, FileCheck files, RestoreMeter progress) throws E2dException {
+    EtcdContent.Proof found =
+        asked(catalog, point, files, progress, (etcd, report) -> prove(etcd, 0));
     if (found.revision() < point.revision()
         || (point.exact() && found.revision() > point.revision())) {
       throw differs(
@@ -180,11 +199,12 @@ public record RestoreTester(
     return parts.content().prove(scratch, revision, EtcdRestore.Scratch.NO_DEADLINE);
   }
 
-  private Tested restored(Catalog catalog, Entry backup, RestoreMeter progress)
+  private Tested restored(Catalog catalog, Entry backup, FileCheck files, RestoreMeter progress)
       throws E2dException {
     return asked(
         catalog,
         Point.of(backup),
+        files,
         progress,
         (etcd, report) -> compared(catalog, backup.read(report), etcd));
   }

@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.controlplane.FileRetention;
 import sh.crit.e2d.snapshot.internal.delta.ChangeRetention;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -39,9 +40,11 @@ public final class Pruner {
   private final Timing timing;
   private final AgeClock ages;
   private final BackupsInUse inUse;
+  private final boolean prunesFiles;
   private final Map<String, Duration> reserved = new ConcurrentHashMap<>();
 
-  public Pruner(BackupSettings settings, Points points, Timing timing) {
+  public Pruner(BackupSettings settings, boolean prunesFiles, Points points, Timing timing) {
+    this.prunesFiles = prunesFiles;
     this.policy = settings.retention();
     this.changes = new ChangeRetention(settings.keepChanges(), points);
     this.points = points;
@@ -102,6 +105,10 @@ public final class Pruner {
     }
     if (scope.ownsStore()) {
       deleteOrphans(catalog, scope.all(), now);
+      if (prunesFiles) {
+        FileRetention.prune(
+            catalog, scope.all().entries().stream().filter(e -> !deleted.contains(e)).toList());
+      }
     }
     return deleted;
   }

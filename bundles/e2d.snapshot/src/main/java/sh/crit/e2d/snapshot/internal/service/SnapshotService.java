@@ -24,6 +24,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
@@ -73,6 +74,7 @@ public final class SnapshotService implements Snapshots {
       StateExporter exporter,
       Rescuer rescuer,
       StoreCheck check,
+      ControlPlaneBackups controlPlane,
       Supplier<CompanionView> recorder) {}
 
   public SnapshotService(KnownStore known, BackupRunner runner, Tools tools, Timing clock) {
@@ -250,11 +252,29 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
+  public String controlPlaneState() {
+    return tools.controlPlane().state();
+  }
+
+  @Override
   public ExportView export(String id, String at, Path to, Consumer<String> progress)
+      throws E2dException {
+    return exportTo(id, at, to, Optional.empty(), progress);
+  }
+
+  @Override
+  public ExportView exportControlPlane(
+      String id, String at, Path to, Path directory, Consumer<String> progress)
+      throws E2dException {
+    return exportTo(id, at, to, Optional.of(directory.toAbsolutePath().normalize()), progress);
+  }
+
+  private ExportView exportTo(
+      String id, String at, Path to, Optional<Path> directory, Consumer<String> progress)
       throws E2dException {
     tools.copier().latest().flush();
     try (Catalog catalog = known.open()) {
-      return tools.exporter().export(catalog, id, at, to, progress);
+      return tools.exporter().export(catalog, id, at, to, directory, progress);
     }
   }
 

@@ -79,6 +79,7 @@ public final class BackupStatus {
     DRILL("the last restore test failed: "),
     CHANGES("changes between backups are not stored: "),
     LEASES("renewals of leases are not stored, so a restore may end living ones: "),
+    FILES("control plane files are not saved: "),
     PUBLISHING(""),
     WRONG_DATA(""),
     OWNERSHIP(""),

@@ -12,9 +12,9 @@ import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
 
 /**
- * A store in a directory, whose backups and changes leave the {@link DiskReserve}. The other
- * objects are always written: they are small, and a restore goes wrong without their marks and
- * leases.
+ * A store in a directory, whose backups, changes and saved files leave the {@link DiskReserve}. The
+ * other objects are always written: they are small, and a restore goes wrong without their marks
+ * and leases.
  */
 record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore {
   /** It has no figures, so that it is logged once. */
@@ -31,7 +31,9 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
     boolean backup = folder.names().idOfObject(name).isPresent();
     // A barrier has the name of a chunk, but no revision.
     boolean changes = folder.names().place(name).filter(at -> at.from() > 0).isPresent();
-    Optional<DiskReserve> reserve = backup || changes ? folder.reserve() : Optional.empty();
+    boolean files = name.startsWith(folder.names().files());
+    Optional<DiskReserve> reserve =
+        backup || changes || files ? folder.reserve() : Optional.empty();
     if (reserve.isEmpty()) {
       return store.write(name, expectedBytes);
     }

@@ -87,6 +87,14 @@ class RescueTest {
   }
 
   @Test
+  void carriesTheControlPlaneFilesOfThatTime() throws Exception {
+    versions.add(Bench.NEWEST + ".files/a.enc", before.minusSeconds(5), new byte[7]);
+    versions.add(Bench.NEWEST + ".files/a.enc", before.plusSeconds(5), new byte[9]);
+    rescue(before);
+    assertEquals(7, Files.size(dir.resolve("new/other.snapshot.files/a.enc")));
+  }
+
+  @Test
   void aDamagedBackupIsNamedAndNotChosen() throws Exception {
     String object =
         versions.byName.keySet().stream().filter(n -> n.contains(newer + ".db")).findAny().get();

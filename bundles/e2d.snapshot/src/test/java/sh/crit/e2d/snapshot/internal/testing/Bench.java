@@ -18,6 +18,7 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -57,6 +58,7 @@ public final class Bench {
   public String name = "n1";
   public boolean leads = true;
   public boolean companion;
+  public FileSettings controlPlane = FileSettings.OFF;
   public boolean takesTurns;
   public String fingerprint = "machine";
 
@@ -122,7 +124,8 @@ public final class Bench {
         Duration.ZERO,
         companion,
         new NodeFiles(scratch).database(),
-        restoreFrom);
+        restoreFrom,
+        controlPlane);
   }
 
   /** Creates a node in its state after a start. */

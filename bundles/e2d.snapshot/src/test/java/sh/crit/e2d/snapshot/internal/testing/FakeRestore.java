@@ -18,12 +18,20 @@ public final class FakeRestore implements EtcdRestore {
   public boolean fails;
   public int running;
 
+  /** Whether a restore leaves a database, which an export needs. */
+  public boolean writesDatabase;
+
   @Override
   public void restore(Order order) throws E2dException {
     look(order.database());
     orders.add(order);
     try {
       Files.createDirectories(order.into().resolve("member"));
+      if (writesDatabase) {
+        Files.copy(
+            order.database(),
+            Files.createDirectories(order.into().resolve("member/snap")).resolve("db"));
+      }
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -117,7 +117,7 @@ class BackupTextTest {
         """
             + ABOUT_SEALED,
         BackupText.state(
-            BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK),
+            BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK, ""),
             TextLayout.PLAIN));
     assertEquals(
         """
@@ -134,7 +134,8 @@ class BackupTextTest {
                 "",
                 "",
                 Optional.empty(),
-                Optional.empty()),
+                Optional.empty(),
+                ""),
             TextLayout.PLAIN));
   }
 
@@ -205,7 +206,8 @@ class BackupTextTest {
                     "n\u001b",
                     "r\u001b",
                     Optional.empty(),
-                    Optional.empty()),
+                    Optional.empty(),
+                    ""),
                 TextLayout.PLAIN)
             .contains("\u001b"));
   }

@@ -1,0 +1,176 @@
+package sh.crit.e2d.snapshot.internal.controlplane;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.ControlPlaneView;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.store.KnownStore;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.spi.snapshot.ControlPlanes;
+import sh.crit.e2d.spi.snapshot.ControlPlanes.Inspection;
+import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
+
+/** Saves, tests and exports the files that Kubernetes needs beside etcd's data. Any thread. */
+public final class ControlPlaneBackups {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneBackups.class);
+  private static final String KUBERNETES_KEY = "/registry/namespaces/kube-system";
+  private static final String HINT =
+      "the backups alone do not restore a lost control plane, because they lack its CAs and keys; set companion.saveFiles";
+  private static final Duration SOON = Duration.ofSeconds(5);
+  private static final Duration RETRY = Duration.ofSeconds(30);
+  private static final Duration DETECTION_INTERVAL = Duration.ofMinutes(10);
+
+  private final AtomicReference<ControlPlanes> planes = new AtomicReference<>();
+  private final FileSettings settings;
+  private final boolean companion;
+  private final OwnMember member;
+  private final SealedFiles sealed;
+  private final FileRounds rounds;
+  private volatile boolean kubernetes;
+
+  public ControlPlaneBackups(
+      BackupSettings settings,
+      boolean companion,
+      KnownStore known,
+      OwnMember member,
+      SnapshotCipher cipher,
+      Timing timing) {
+    this.settings = settings.controlPlane();
+    this.companion = companion;
+    this.member = member;
+    sealed = new SealedFiles(cipher, settings.caKey());
+    FileSaver saver = new FileSaver(known::open, sealed, timing);
+    rounds = new FileRounds(this.settings, this::service, saver, member, known.status(), timing);
+  }
+
+  public void bind(ControlPlanes present) {
+    planes.set(present);
+  }
+
+  public void unbind(ControlPlanes gone) {
+    planes.compareAndSet(gone, null);
+  }
+
+  private ControlPlanes service() throws E2dException {
+    return Optional.ofNullable(planes.get())
+        .orElseThrow(
+            () ->
+                new E2dException(
+                    ErrorCode.FAILED,
+                    SealedFiles.OPERATION,
+                    "e2d.keyspace",
+                    "the bundle e2d.keyspace is not active"));
+  }
+
+  /** Starts a companion's loop, and returns what stops it. */
+  public Runnable start(Timing timing) {
+    Loop loop = new Loop("the check of the control plane files", Loop.UNLIMITED, LOG::error);
+    loop.repeatOn(timing::after, SOON, settings.enabled() ? rounds::turn : this::detect, RETRY);
+    return loop::close;
+  }
+
+  private Duration detect() {
+    if (kubernetes || planes.get() == null) {
+      return RETRY;
+    }
+    try {
+      if (member.content().get(List.of(member.endpoint()), KUBERNETES_KEY, SOON).isPresent()) {
+        kubernetes = true;
+      }
+      return DETECTION_INTERVAL;
+    } catch (E2dException e) {
+      LOG.debug("it is unknown whether etcd belongs to Kubernetes", e);
+      return member.url().isEmpty() || e.code() == ErrorCode.UNREACHABLE
+          ? RETRY
+          : DETECTION_INTERVAL;
+    }
+  }
+
+  /** Returns one line for the status, or an empty text. Never blocks. */
+  public String state() {
+    if (settings.enabled()) {
+      return rounds.state();
+    }
+    return kubernetes ? HINT : "";
+  }
+
+  /**
+   * Tests the files of a state, if this or another companion saves any. Versions that were replaced
+   * before that state do not count, because retention may delete them first.
+   */
+  public Verification test(Catalog catalog, Point point, Path database) throws E2dException {
+    if (settings.enabled()) {
+      rounds.turn();
+    } else if (planes.get() == null) {
+      return new Verification(List.of(), List.of());
+    }
+    Entry base = point.chain().base();
+    Instant time =
+        point.chain().time(point.revision()).filter(any -> point.replays()).orElse(base.time());
+    try {
+      List<FileVersion> all =
+          settings.enabled()
+              ? FileVersion.list(catalog)
+              : FileVersion.listIfPermitted(catalog, LOG::warn);
+      FileHistory history = FileHistory.of(all, base.origin().clusterId());
+      if (!settings.enabled() && !history.covers(time)) {
+        return new Verification(List.of(), hintFor(database));
+      }
+      FileChoice choice = FileChoice.of(sealed, catalog, history.from(time), inspect(database));
+      return new Verification(choice.problems(), choice.notes());
+    } catch (E2dException e) {
+      SealedFiles.rethrowIfTemporary(e);
+      return new Verification(List.of(e.getMessage()), List.of());
+    }
+  }
+
+  private List<String> hintFor(Path database) throws E2dException {
+    if (companion && !kubernetes && inspect(database).isKubernetes()) {
+      kubernetes = true;
+    }
+    return kubernetes ? List.of(HINT) : List.of();
+  }
+
+  /** Exports the files of a time. The snapshot is useful without them, so failures are returned. */
+  public ControlPlaneView export(
+      Catalog catalog, Entry base, Instant time, Path snapshot, Path directory)
+      throws E2dException {
+    try {
+      FileHistory history = FileHistory.of(FileVersion.list(catalog), base.origin().clusterId());
+      Inspection data = inspect(snapshot);
+      FileChoice choice = FileChoice.of(sealed, catalog, history.around(time), data);
+      return new FileExport(directory).write(choice, data, snapshot, base.origin().etcdVersion());
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      String problem = "only etcd's data was exported: " + Restore.askingForKeyFlag(e).getMessage();
+      return new ControlPlaneView("", "", "", List.of(problem), List.of(), List.of());
+    }
+  }
+
+  private Inspection inspect(Path database) throws E2dException {
+    try {
+      return FileChoice.guarded(() -> service().inspect(database));
+    } catch (E2dException e) {
+      SealedFiles.rethrowIfTemporary(e);
+      return new UnreadableData(e.getMessage());
+    }
+  }
+}

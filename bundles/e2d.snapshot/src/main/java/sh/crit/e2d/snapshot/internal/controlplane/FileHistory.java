@@ -1,0 +1,61 @@
+package sh.crit.e2d.snapshot.internal.controlplane;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of a cluster's versions belong to a time.
+ *
+ * @param versions the oldest first
+ */
+record FileHistory(List<FileVersion> versions) {
+  /** Unchanged files are saved again after this time, which shows that their machine exists. */
+  static final Duration RENEWAL = Duration.ofDays(1);
+
+  /** A machine counts as removed if its last version is this much older than another machine's. */
+  private static final Duration STALE = RENEWAL.multipliedBy(2);
+
+  private static final Comparator<FileVersion> BY_TIME =
+      Comparator.comparing(FileVersion::time).thenComparing(FileVersion::machine);
+
+  static FileHistory of(List<FileVersion> all, long clusterId) {
+    return new FileHistory(
+        all.stream().filter(v -> v.clusterId() == clusterId).sorted(BY_TIME).toList());
+  }
+
+  /** Returns the version that each machine had at a time, the latest first. */
+  List<FileVersion> at(Instant time) {
+    Map<String, FileVersion> last = new HashMap<>();
+    upTo(time).forEach(version -> last.putIfAbsent(version.machine(), version));
+    Instant limit = upTo(time).findFirst().map(FileVersion::time).orElse(time).minus(STALE);
+    return last.values().stream()
+        .filter(v -> v.time().isAfter(limit))
+        .sorted(BY_TIME.reversed())
+        .toList();
+  }
+
+  /** Adds the later versions, because Kubernetes may use a new key before it is saved. */
+  List<FileVersion> from(Instant time) {
+    return Stream.concat(at(time).stream(), versions.stream().filter(v -> v.time().isAfter(time)))
+        .toList();
+  }
+
+  /** Adds the earlier versions as a last resort, the latest first. */
+  List<FileVersion> around(Instant time) {
+    return Stream.concat(from(time).stream(), upTo(time)).distinct().toList();
+  }
+
+  /** Whether any machine was saving its files at that time or later. */
+  boolean covers(Instant time) {
+    return versions.stream().anyMatch(v -> v.time().isAfter(time.minus(STALE)));
+  }
+
+  Stream<FileVersion> upTo(Instant time) {
+    return versions.stream().filter(v -> !v.time().isAfter(time)).sorted(BY_TIME.reversed());
+  }
+}

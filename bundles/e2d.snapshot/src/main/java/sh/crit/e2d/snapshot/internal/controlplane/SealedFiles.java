@@ -1,0 +1,67 @@
+package sh.crit.e2d.snapshot.internal.controlplane;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.spi.crypto.OpenedInputStream;
+import sh.crit.e2d.spi.crypto.SealFormat;
+import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
+
+/** Writes and reads versions. They are always sealed, whatever the format of the backups. */
+record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
+  static final String OPERATION = "snapshot.files";
+
+  record Opened(ControlPlaneFiles files, String keyId) {}
+
+  /** The ID of the key that seals new versions. */
+  String keyId() throws E2dException {
+    return cipher.keyId(caKey.orElseThrow());
+  }
+
+  StoredObject write(Catalog catalog, FileVersion version, ControlPlaneFiles files)
+      throws E2dException {
+    String name = version.object(catalog);
+    try (Upload upload = catalog.store().write(name)) {
+      try (FinishingOutputStream out = cipher.seal(caKey.orElseThrow(), upload.stream())) {
+        FileArchive.write(version, files, out);
+        out.finish();
+      }
+      return upload.complete(Condition.NONE);
+    } catch (IOException e) {
+      // The message omits the object's name, which differs at each attempt.
+      throw Failures.ofStore(OPERATION, catalog.url(), "cannot be written", e);
+    }
+  }
+
+  Opened read(Catalog catalog, FileVersion version) throws E2dException {
+    String name = version.object(catalog);
+    String url = catalog.store().url(name);
+    try (InputStream stored = catalog.store().read(name, 0);
+        OpenedInputStream in =
+            cipher.open(
+                SealFormat.SEALED, Restore.key(caKey, url), url, new CountedInput(stored, url))) {
+      return new Opened(FileArchive.read(version, in), in.keyId());
+    } catch (IOException e) {
+      throw Failures.of(OPERATION, url, e);
+    }
+  }
+
+  /** Throws a failure again unless it concerns only one version. */
+  static void rethrowIfTemporary(E2dException e) throws E2dException {
+    if (e.code() == ErrorCode.CANCELLED || e.code() == ErrorCode.UNREACHABLE) {
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package sh.crit.e2d.snapshot.internal.restore;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
+import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
+
+/**
+ * The part of one restore test that concerns the control plane files. Its failure is reported last,
+ * so that it neither hides damage to the backup nor counts as such.
+ */
+final class FileCheck {
+  private final ControlPlaneBackups controlPlane;
+  private final Point tested;
+  private Optional<Verification> result = Optional.empty();
+
+  FileCheck(ControlPlaneBackups controlPlane, Point tested) {
+    this.controlPlane = controlPlane;
+    this.tested = tested;
+  }
+
+  /**
+   * Tests the files against a database, unless that still lacks the changes of the tested state.
+   */
+  void inspect(Catalog catalog, Point fetched, Path database) throws E2dException {
+    if (fetched.replays() || !tested.replays()) {
+      result = Optional.of(controlPlane.test(catalog, tested, database));
+    }
+  }
+
+  /** Returns the notes for the operator. */
+  List<String> requirePassed() throws E2dException {
+    Verification found = result.orElseThrow();
+    if (!found.failures().isEmpty()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "snapshot.drill",
+          tested.id(),
+          "etcd's data can be restored, but " + String.join("; ", found.failures()));
+    }
+    return found.notes();
+  }
+}
