@@ -88,10 +88,17 @@ standby:
 # These values make the release a companion of the cluster's own etcd; see docs/start/companion.md. It then runs no etcd, but one
 # pod on each machine of the control plane. It needs backup.url, and a namespace that admits privileged pods, such as kube-system.
 companion:
-  # Who runs etcd: kubeadm, k3s or rke2.
+  # Who runs etcd: kubeadm, kubespray, k3s or rke2.
   of: ""
   # etcd's data directory on the machines, if it is not the usual one. With "off", it is not mounted.
   etcdDataDir: ""
+  # kubeadm's certificatesDir, if it is not /etc/kubernetes/pki.
+  certificatesDir: ""
+  # With true, the control plane's keys and configuration are mounted read-only and saved with the backups. It needs backup.encryption.
+  saveFiles: false
+  # More files and directories to save, such as an encryption configuration outside /etc/kubernetes. End a directory with "/".
+  # For a file, its directory is mounted. A pod does not start on a machine that lacks one of these directories.
+  extraPaths: []
   # The machine's resolver works without the cluster. Only ClusterFirstWithHostNet finds a store or a webhook behind a service.
   dnsPolicy: Default
   # With less CPU than etcd requests, etcd goes first.
@@ -103,7 +110,7 @@ bitnami:
   enabled: false
   # The secret with the key that signs etcd's tokens, usually FULLNAME-jwt-token.
   tokenSecret: ""
-  # The minor version of an etcd that you have added to the image, if the members run neither 3.5 nor 3.6.
+  # The minor version of an etcd that you have added to the image, if the members do not run 3.5, 3.6 or 3.7.
   etcdVersion: "3.5"
 
 # Any other key of e2d's configuration, such as {etcd: {flags: {quota-backend-bytes: 8GB}}}. If one holds a secret, such as

@@ -91,7 +91,7 @@ chart nor a rollback runs it.
   bitnami.enabled needs all pods of {{ $set.metadata.name }} to be ready and up to date; wait for that
 {{- end }}
 {{- $version := regexFind `:v?3\.\d+` $container.image | default (dig "metadata" "labels" "app.kubernetes.io/version" "" $set) | regexFind `3\.\d+` }}
-{{- if and $version (not (has $version (list "3.5" "3.6" (toString $v.bitnami.etcdVersion)))) }}
+{{- if and $version (not (has $version (list "3.5" "3.6" "3.7" (toString $v.bitnami.etcdVersion)))) }}
   the members run etcd {{ $version }}; build the image with an etcd {{ $version }}, and then say so with bitnami.etcdVersion={{ $version }}
 {{- end }}
 {{- if and (not $root) (include "e2d.rootSecret" $top) (not $env.ETCD_ROOT_PASSWORD) (not $env.ETCD_ROOT_PASSWORD_FILE) }}

@@ -3,18 +3,49 @@
 {{ (.Values.companion).of | default "" }}
 {{- end -}}
 
-{{/*
-The directories of the machine that a companion reads, by the names of their volumes. None of them holds the key of Kubernetes'
-own authority.
-*/}}
+{{/* The host paths that a companion needs for etcd, by volume name. None of them holds a key of Kubernetes. */}}
 {{- define "e2d.companionPlaces" -}}
-{{- $server := printf "/var/lib/rancher/%s/server" .Values.companion.of -}}
+{{- $companion := .Values.companion -}}
+{{- $server := printf "/var/lib/rancher/%s/server" $companion.of -}}
 {{- $places := dict "etcd-pki" (print $server "/tls/etcd") "etcd-data" (print $server "/db/etcd") -}}
-{{- if eq .Values.companion.of "kubeadm" -}}
-  {{- $places = dict "etcd-pki" "/etc/kubernetes/pki/etcd" "etcd-data" "/var/lib/etcd" "manifests" "/etc/kubernetes/manifests" -}}
+{{- if eq $companion.of "kubeadm" -}}
+  {{- $pki := $companion.certificatesDir | default "/etc/kubernetes/pki" | clean -}}
+  {{- $places = dict "etcd-pki" (print $pki "/etcd") "etcd-data" "/var/lib/etcd" "manifests" "/etc/kubernetes/manifests" -}}
+{{- else if eq $companion.of "kubespray" -}}
+  {{- $places = dict "etcd-pki" "/etc/ssl/etcd/ssl" "etcd-data" "/var/lib/etcd" "etcd-env" "/etc/etcd.env" -}}
 {{- end -}}
-{{- with .Values.companion.etcdDataDir }}{{ $_ := set $places "etcd-data" . }}{{ end -}}
+{{- with $companion.etcdDataDir }}{{ $_ := set $places "etcd-data" . }}{{ end -}}
 {{ omit $places (eq (get $places "etcd-data") "off" | ternary "etcd-data" "") | toYaml }}
+{{- end -}}
+
+{{/*
+All host paths of a companion, by volume name. Saved files are mounted through their directories, because the mount of a file
+keeps the old content when the file is replaced by a rename. "dir" returns a path that ends in a slash without that slash.
+*/}}
+{{- define "e2d.companionMounts" -}}
+{{- $companion := .Values.companion -}}
+{{- $mounts := include "e2d.companionPlaces" . | fromYaml -}}
+{{- if $companion.saveFiles -}}
+  {{- $dirs := list "/etc/kubernetes" -}}
+  {{- if has $companion.of (list "k3s" "rke2") -}}
+    {{- $dirs = list (print "/etc/rancher/" $companion.of) (printf "/var/lib/rancher/%s/server" $companion.of) -}}
+  {{- end -}}
+  {{- with $companion.certificatesDir }}{{ $dirs = append $dirs (clean .) }}{{ end -}}
+  {{- range $companion.extraPaths }}{{ $dirs = append $dirs (dir .) }}{{ end -}}
+  {{- range $index, $dir := sortAlpha $dirs -}}
+    {{- $covered := false -}}
+    {{- range $mounts }}{{ $covered = or $covered (hasPrefix (print . "/") (print $dir "/")) }}{{ end -}}
+    {{- if not $covered }}{{ $_ := set $mounts (print "saved-" $index) $dir }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{ toYaml $mounts }}
+{{- end -}}
+
+{{/* This is empty unless a mount at the given directory would hide or collide with files that the container needs. */}}
+{{- define "e2d.hidesContainer" -}}
+{{- $parents := "|etc|opt|tmp|run|var(/lib|/run)?|usr|(usr/)?(s?bin|lib|lib64)" -}}
+{{- $trees := "proc|sys|dev|backups|opt/java|(etc|usr/lib|var/lib)/e2d" -}}
+{{- if regexMatch (printf "^/(%s|(%s)(/.*)?)$" $parents $trees) . }}true{{ end -}}
 {{- end -}}
 
 {{/* The pods are on the machine's network, so their port is open to others only if Prometheus needs it. */}}
@@ -52,6 +83,11 @@ tls: {caCert: /etc/e2d/pki/ca.crt, caKey: /etc/e2d/pki/ca.key}
 {{- range $name, $given := dict "backup.encryption" $v.backup.encryption "config.listen.page" ($config.listen).page -}}
   {{- if and $given (not $v.tls.existingSecret) -}}
     {{- $problems = append $problems (print $name " needs tls.existingSecret in a companion, because an authority that only this cluster holds is lost with it") -}}
+  {{- end -}}
+{{- end -}}
+{{- range $v.companion.extraPaths -}}
+  {{- if include "e2d.hidesContainer" (dir .) -}}
+    {{- $problems = append $problems (printf "companion.extraPaths: %s would mount %s over the container's own files; end the path of a directory with /, or move the file to a directory of its own" . (dir .)) -}}
   {{- end -}}
 {{- end -}}
 {{- $former := include "e2d.name" (dict "Values" (omit $v "companion") "Release" .Release "Chart" .Chart) -}}

@@ -24,6 +24,10 @@
       (list $config.snapshot "config.snapshot" $v.backup.url "backup.url")
       (list $config.companion "config.companion" (include "e2d.companion" .) "companion.of")
       (list ($v.companion).etcdDataDir "companion.etcdDataDir" (include "e2d.companion" .) "companion.of")
+      (list ($v.companion).certificatesDir "companion.certificatesDir" (include "e2d.companion" . | eq "kubeadm") "companion.of=kubeadm")
+      (list ($v.companion).saveFiles "companion.saveFiles" (include "e2d.companion" .) "companion.of")
+      (list ($v.companion).saveFiles "companion.saveFiles" $v.backup.encryption "backup.encryption, because the store then holds the keys to the cluster")
+      (list ($v.companion).extraPaths "companion.extraPaths" ($v.companion).saveFiles "companion.saveFiles")
       (list (include "e2d.companion" .) "companion.of" $v.backup.url "backup.url")
       (list $config.bundle "config.bundle" $v.backup.url "backup.url")
       (list $v.backup.restoreFrom "backup.restoreFrom" (and $v.backup.url (ne (toString $v.backup.url) (toString $v.backup.restoreFrom))) "another store of its own in backup.url")
@@ -56,6 +60,7 @@
       "tls.plainClients" "tls.plainClients" "etcd.rootPasswordFile" "auth.existingSecret"
       "snapshot.file" "backup.url" "snapshot.interval" "backup.interval" "snapshot.encryption" "backup.encryption"
       "snapshot.restoreFrom" "backup.restoreFrom"
+      "companion.saveFiles" "companion.saveFiles" "companion.extraPaths" "companion.extraPaths"
       "snapshot.s3" "backup.s3" "companion.of" "companion.of" "companion.etcdDataDir" "companion.etcdDataDir" -}}
   {{- $path := splitList "." $key -}}
   {{- if hasKey (rest $path | empty | ternary $config (get $config (first $path)) | default dict) (last $path) -}}
@@ -102,6 +107,15 @@
 {{- end -}}
 {{- if and (eq (toString $snapshot.format) "e2d") (or $snapshot.compressEncrypted (eq (toString $snapshot.compression) "zstd")) -}}
   {{- $problems = append $problems "config.snapshot.format=e2d allows neither zstd nor compressEncrypted" -}}
+{{- end -}}
+
+{{- /* Only the node can check the name of the zone. */ -}}
+{{- with ($config.etcd).maintenanceWindow -}}
+  {{- $days := `((mon|tue|wed|thu|fri|sat|sun)[a-z]*[\s,.\p{Pd}]+)*` -}}
+  {{- $time := `([01]?\d|2[0-3]):[0-5]\d` -}}
+  {{- if not (regexMatch (printf `(?i)^%s%s\s*(\p{Pd}|\.\.)\s*(%s|24:00)(\s+\S+)?$` $days $time $time) (trim .)) -}}
+    {{- $problems = append $problems "config.etcd.maintenanceWindow must be [DAYS] HH:MM-HH:MM [ZONE], such as Sat,Sun 02:00-04:00 Europe/Berlin" -}}
+  {{- end -}}
 {{- end -}}
 
 {{- /* Helm merges the default requests into values that name only limits. */ -}}

@@ -1,22 +1,24 @@
 {{- if include "e2d.companion" . -}}
 {{- $name := include "e2d.name" . -}}
 {{- $store := include "e2d.storeSecret" . -}}
-{{- $places := include "e2d.companionPlaces" . | fromYaml -}}
+{{- $places := include "e2d.companionMounts" . | fromYaml -}}
 {{- $annotations := .Values.podAnnotations | default dict | deepCopy -}}
 {{- /* A node reads these values only when it starts. */ -}}
 {{- $_ := set $annotations "e2d.crit.sh/read-at-start" (list (.Values.config).companion .Values.backup.credentials | toJson | sha256sum | trunc 8) -}}
 
 {{- /*
-etcd's keys belong to root, and its database may belong to a user etcd. The machine's files are mounted read-only, so
-DAC_OVERRIDE only lets the pod read them. DAC_READ_SEARCH would also let it open files outside of its mounts.
+etcd's database and the saved files may belong to another user than root. So do etcd's keys with kubespray and with RKE2's CIS
+profile. The machine's files are mounted read-only, so DAC_OVERRIDE only lets the pod read them. DAC_READ_SEARCH would also let it
+open files outside of its mounts. SELinux denies these files to the default type of containers, and host paths are not relabeled.
 */ -}}
 {{- $v := deepCopy .Values -}}
 {{- $_ := set $v "podSecurityContext" (omit ($v.podSecurityContext | default dict) "runAsNonRoot" "fsGroup" "fsGroupChangePolicy") -}}
 {{- $_ := set (set $v.podSecurityContext "runAsUser" 0) "runAsGroup" 0 -}}
-{{- if hasKey $places "etcd-data" -}}
+{{- $_ := merge $v.podSecurityContext (dict "seLinuxOptions" (dict "type" "spc_t")) -}}
+{{- if or (hasKey $places "etcd-data") $v.companion.saveFiles (has $v.companion.of (list "kubespray" "rke2")) -}}
   {{- $_ := set $v "securityContext" (merge ($v.securityContext | default dict) (dict "capabilities" (dict "add" (list "DAC_OVERRIDE")))) -}}
 {{- end -}}
-{{- $role := eq $v.companion.of "kubeadm" | ternary (dict "node-role.kubernetes.io/control-plane" "") (dict "node-role.kubernetes.io/etcd" "true") -}}
+{{- $role := has $v.companion.of (list "kubeadm" "kubespray") | ternary (dict "node-role.kubernetes.io/control-plane" "") (dict "node-role.kubernetes.io/etcd" "true") -}}
 {{- $_ := set $v "nodeSelector" (merge ($v.nodeSelector | default dict) $role) -}}
 {{- range list "node-role.kubernetes.io/control-plane" "node-role.kubernetes.io/etcd" "CriticalAddonsOnly" -}}
   {{- $_ := set $v "tolerations" (append ($v.tolerations | default list) (dict "key" . "operator" "Exists")) -}}
@@ -52,6 +54,13 @@ spec:
           env:
             - name: E2D_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            {{- /* These keys are not in the file, because old pods read that too, and lack the mounts. */}}
+            {{- if .Values.companion.saveFiles }}
+            - {name: E2D_COMPANION_SAVE_FILES, value: "true"}
+            {{- end }}
+            {{- with .Values.companion.extraPaths }}
+            - {name: E2D_COMPANION_EXTRA_PATHS, value: {{ join "," . | quote }}}
+            {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
@@ -69,7 +78,7 @@ spec:
           readinessProbe:
             httpGet: {host: 127.0.0.1, path: /ready, port: web}
             timeoutSeconds: 5
-          # A mount stays with a directory that is moved away or deleted, and only a new container sees the one in its place.
+          # A mount stays with a file or directory that is moved away or deleted, and only a new container sees the one in its place.
           # The restart waits until etcd listens again, because it would create a missing directory in the middle of a restore.
           livenessProbe:
             exec:
@@ -106,7 +115,7 @@ spec:
         - {name: tmp, emptyDir: {}}
         {{- range $volume, $path := $places }}
         - name: {{ $volume }}
-          hostPath: {path: {{ quote $path }}, type: Directory}
+          hostPath: {path: {{ quote $path }}, type: {{ eq $volume "etcd-env" | ternary "File" "Directory" }}}
         {{- end }}
         {{- if .Values.tls.existingSecret }}
         {{- include "e2d.authorityVolume" . | nindent 8 }}

@@ -130,6 +130,16 @@ class ChartIT {
           companion.of=k3s,backup.url=s3://b,size=5                 | size is only for a release that runs etcd
           companion.of=k3s,backup.url=s3://b,resources.limits.cpu=1 | use the value companion.resources
           companion.of=k3s,backup.url=s3://b,backup.encryption=true | backup.encryption needs tls.existingSecret
+          companion.saveFiles=true                                  | companion.saveFiles needs companion.of
+          companion.of=k3s,companion.saveFiles=true                 | companion.saveFiles needs backup.encryption
+          companion.of=k3s,config.companion.saveFiles=true          | use the value companion.saveFiles
+          companion.of=k3s,companion.certificatesDir=/a             | needs companion.of=kubeadm
+          companion.of=k3s,companion.extraPaths={/a/b}              | extraPaths needs companion.saveFiles
+          companion.of=k3s,companion.extraPaths={/etc/keys.yaml}    | would mount /etc over
+          companion.of=k3s,companion.extraPaths={/etc/e2d/pki/}     | would mount /etc/e2d/pki over
+          companion.of=k3s,companion.extraPaths={/a/../b}           | extraPaths.0
+          companion.of=k3s,companion.extraPaths={/a/$(b)/}          | extraPaths.0
+          config.etcd.maintenanceWindow=02:00-25:00                 | maintenanceWindow must be
           """)
   void valuesThatCannotWorkAreNamed(String values, String pattern) {
     assertRefused(helm3.onChart("install bad", "--set", values), pattern);
@@ -360,6 +370,61 @@ class ChartIT {
     assertTrue(text(first(objects, "ConfigMap"), "data/e2d.yaml").contains("web: 127.0.0.1:"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          of=kubeadm certificatesDir=/pki/               | false | /pki/etcd /etc/kubernetes/manifests
+          of=kubeadm certificatesDir=/pki saveFiles=true | true  | /pki/etcd /etc/kubernetes/manifests /etc/kubernetes /pki
+          of=kubespray                                   | true  | /etc/etcd.env /etc/ssl/etcd/ssl
+          of=kubespray saveFiles=true                    | true  | /etc/etcd.env /etc/ssl/etcd/ssl /etc/kubernetes
+          of=rke2                                        | true  | /var/lib/rancher/rke2/server/tls/etcd
+          of=k3s saveFiles=true                          | true  | /var/lib/rancher/k3s/server/tls/etcd /etc/rancher/k3s /var/lib/rancher/k3s/server
+          of=kubespray saveFiles=true extraPaths={/a/b/c,/a/d,/ab/,/etc/kubernetes/e/} | true | /etc/etcd.env /etc/ssl/etcd/ssl /a /ab /etc/kubernetes
+          """)
+  void aCompanionMountsOnlyWhatItNeeds(String companion, boolean capability, String paths) {
+    String values =
+        "backup.url=s3://b,backup.encryption=true,tls.existingSecret=ca"
+            + (" etcdDataDir=off " + companion).replace(" ", ",companion.");
+    List<JsonObject> objects = Helm.objects(helm4.onChart("template e2d", "--set", values));
+    JsonElement pod = at(first(objects, "DaemonSet"), "spec/template/spec");
+    assertEquals(paths, String.join(" ", readOnlyHostPaths(pod)));
+    assertEquals(capability, pod.toString().contains("DAC_OVERRIDE"));
+    assertEquals("spc_t", text(pod, "securityContext/seLinuxOptions/type"));
+  }
+
+  @Test
+  void onlyPodsWithTheMountsSaveFiles() throws Exception {
+    String config = "/api/v1/namespaces/saving/configmaps/e2d-companion";
+    String values =
+        "companion.of=kubespray,backup.url=s3://b,backup.encryption=true,tls.existingSecret=ca,"
+            + "config.etcd.maintenanceWindow=Sat 02:00-04:00";
+    helm3.onChart("install e2d -n saving --create-namespace", "--set", values).orFail();
+    JsonElement before = data(config);
+    assertTrue(text(before, "e2d.yaml").contains("maintenanceWindow: Sat 02:00-04:00"));
+
+    String saving = "companion.saveFiles=true,companion.extraPaths={/a/b,/c/}";
+    helm3.onChart("upgrade e2d -n saving --reuse-values", "--set", saving).orFail();
+
+    assertEquals(before, data(config));
+    String pods =
+        server.must("GET", "/apis/apps/v1/namespaces/saving/daemonsets", "").toString().replace("\"", "");
+    assertTrue(pods.contains(Keys.COMPANION_SAVE_FILES.variables().get(0) + ",value:true"), pods);
+    assertTrue(pods.contains(Keys.COMPANION_EXTRA_PATHS.variables().get(0) + ",value:/a/b,/c/"), pods);
+    assertTrue(pods.contains("path:/etc/etcd.env,type:File"), pods);
+  }
+
+  /** With --reuse-values, Helm leaves out the defaults that the old chart did not have. */
+  @Test
+  void theValuesOfTheFirstReleaseAreEnough() {
+    String values = "companion.of=kubeadm,backup.url=s3://b";
+    String absent = ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null";
+    assertEquals(
+        helm3.onChart("template e2d", "--set", values).orFail(),
+        helm3.onChart("template e2d", "--set", values + absent).orFail());
+  }
+
   @Test
   void aClusterDoesNotBecomeACompanion() throws Exception {
     namespace("turned");
@@ -369,7 +434,7 @@ class ChartIT {
         "would delete the etcd cluster shop-etcd");
   }
 
-  /** The directories of the machine that a pod mounts. It fails if one can be written. */
+  /** The directories of the machine that a pod mounts. Each must be read-only, at the same path. */
   private static List<String> readOnlyHostPaths(JsonElement pod) {
     JsonElement container = at(pod, "containers").getAsJsonArray().get(0);
     Map<String, JsonElement> mounts = new HashMap<>();
@@ -380,8 +445,11 @@ class ChartIT {
         at(pod, "volumes").getAsJsonArray().asList().stream()
             .filter(volume -> volume.getAsJsonObject().has("hostPath"))
             .toList();
-    volumes.forEach(
-        volume -> assertEquals("true", text(mounts.get(text(volume, "name")), "readOnly")));
+    for (JsonElement volume : volumes) {
+      JsonElement mount = mounts.get(text(volume, "name"));
+      assertEquals("true", text(mount, "readOnly"));
+      assertEquals(text(volume, "hostPath/path"), text(mount, "mountPath"));
+    }
     return volumes.stream().map(volume -> text(volume, "hostPath/path")).toList();
   }
 

@@ -104,13 +104,13 @@ final class MoveCases {
    * refused.
    */
   String single() {
-    installFormer("removeMemberOnContainerTermination=true,image.tag=3.7.4,program=3.6/etcd");
+    installFormer("removeMemberOnContainerTermination=true,image.tag=3.4.4,program=3.6/etcd");
     assertRefused("size=1", "bitnami.enabled=true");
     assertRefused("fullnameOverride=other", "an empty cluster other would replace");
     assertRefused(
         "bitnami.enabled=true,clusterDomain=other,config.etcd.flags.election-timeout=900",
         "preStop",
-        "the members run etcd 3.7",
+        "the members run etcd 3.4",
         "size must be 1",
         "tls.enabled must be false",
         "bitnami.tokenSecret must",
