@@ -409,9 +409,13 @@ class ChartIT {
 
     assertEquals(before, data(config));
     String pods =
-        server.must("GET", "/apis/apps/v1/namespaces/saving/daemonsets", "").toString().replace("\"", "");
+        server
+            .must("GET", "/apis/apps/v1/namespaces/saving/daemonsets", "")
+            .toString()
+            .replace("\"", "");
     assertTrue(pods.contains(Keys.COMPANION_SAVE_FILES.variables().get(0) + ",value:true"), pods);
-    assertTrue(pods.contains(Keys.COMPANION_EXTRA_PATHS.variables().get(0) + ",value:/a/b,/c/"), pods);
+    assertTrue(
+        pods.contains(Keys.COMPANION_EXTRA_PATHS.variables().get(0) + ",value:/a/b,/c/"), pods);
     assertTrue(pods.contains("path:/etc/etcd.env,type:File"), pods);
   }
 
@@ -419,7 +423,8 @@ class ChartIT {
   @Test
   void theValuesOfTheFirstReleaseAreEnough() {
     String values = "companion.of=kubeadm,backup.url=s3://b";
-    String absent = ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null";
+    String absent =
+        ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null";
     assertEquals(
         helm3.onChart("template e2d", "--set", values).orFail(),
         helm3.onChart("template e2d", "--set", values + absent).orFail());

@@ -25,7 +25,9 @@ record Programme(List<SetUp> setUps, List<Round> rounds) {
     for (Round round : options.play()) {
       round.faults().forEach(fault -> keep(List.of(fault), abilities::obstacle));
       // A fault that needs a setting which this machine lacks is refused for that reason.
-      keep(keep(pinned, round::obstacle), abilities::obstacle);
+      if (setUps.stream().noneMatch(setUp -> round.obstacle(setUp).isEmpty())) {
+        keep(keep(pinned, round::obstacle), abilities::obstacle);
+      }
       List<SetUp> fitting = keep(setUps, round::obstacle);
       setUps = options.time().isZero() ? fitting : setUps;
     }

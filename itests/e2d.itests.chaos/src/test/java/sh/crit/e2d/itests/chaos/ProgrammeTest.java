@@ -42,6 +42,13 @@ class ProgrammeTest {
   }
 
   @Test
+  void aChangedFileGetsACompanionThatEncrypts() {
+    assertEquals(
+        List.of("tls=on", "backups=on", "encryption=on", "companions=1", "files=on"),
+        of("--play change-file,fragment,order-defrag --set size=3").setUps().get(0).special());
+  }
+
+  @Test
   void onlyWhatTheMachineHasIsDrawn() {
     Programme programme = of("--seconds 60");
 
@@ -67,6 +74,8 @@ class ProgrammeTest {
         "--play slow-disk | slow-disk needs root",
         "--play wipe --set companions=1 | it needs nodes that run etcd",
         "--set companions=3,size=1 | companions need backups=on and a member each",
+        "--set files=on,encryption=off | files=on needs companions and encryption=on",
+        "--set envfile=on,companions=0 | envfile=on needs companions",
         "--set size=4 | no setting 'size=4'",
         "--set etcd=3.7 | needs distribution/fetch-etcd",
         "--set store=s3 | .ci/fetch minio",

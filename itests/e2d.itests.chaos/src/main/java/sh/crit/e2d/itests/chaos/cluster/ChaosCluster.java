@@ -130,7 +130,9 @@ public final class ChaosCluster implements AutoCloseable {
     keys.forEach((k, v) -> text.append(k).append(": ").append(v).append('\n'));
     node.configure(
         text.toString().replace(OWN_NAME, node.name())
-            + (node.duty() == Duty.NODE ? discovery : node.companionSettings()));
+            + (node.duty() == Duty.NODE
+                ? discovery
+                : node.companionSettings(keys.containsKey("companion.of"))));
   }
 
   /**

@@ -104,7 +104,10 @@ public final class ChaosNode implements AutoCloseable {
   }
 
   /** Returns the lines of a companion's configuration that name its etcd. */
-  String companionSettings() {
+  String companionSettings(boolean hasEnvironmentFile) {
+    if (hasEnvironmentFile) {
+      return duty == Duty.COMPANION ? "" : "companion.etcdDataDir: off\n";
+    }
     return "companion.endpoints: [\"%s\"]%ncompanion.etcdDataDir: %s%n"
         .formatted(clientUrl(), duty == Duty.COMPANION ? disk.plainData() : "off");
   }

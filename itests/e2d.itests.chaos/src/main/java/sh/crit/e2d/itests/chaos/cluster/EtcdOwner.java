@@ -133,9 +133,9 @@ public final class EtcdOwner {
         .toList();
   }
 
-  /** Restarts a member with the etcd 3.6 of the appliance, which all later ones run too. */
-  public void upgrade(ChaosNode member, List<ChaosNode> members) {
-    program = home.resolve("etcd/3.6/etcd");
+  /** Restarts a member with an etcd of the appliance, which all later ones run too. */
+  public void upgrade(ChaosNode member, List<ChaosNode> members, String minor) {
+    program = home.resolve("etcd/" + minor + "/etcd");
     member.plain().stop();
     start(member, members, "existing");
   }

@@ -5,7 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
 
 /** An etcd that its owner runs on a machine. Nothing restarts it but {@link #start}. */
@@ -18,10 +21,19 @@ final class PlainEtcd {
     this.machine = machine;
   }
 
-  /** Sets the command line of the next starts. */
+  /** Sets the command line of the next starts, and writes its flags as an environment file. */
   void install(List<String> line) {
     command = List.copyOf(line);
+    Trees.replace(
+        machine.output().resolveSibling("etcd.env"),
+        line.stream().skip(1).map(PlainEtcd::variable).collect(Collectors.joining()));
     machine.disk().sync();
+  }
+
+  private static String variable(String flag) {
+    String[] parts = flag.substring("--".length()).split("=", 2);
+    String name = parts[0].replace('-', '_').toUpperCase(Locale.ROOT);
+    return "ETCD_%s=\"%s\"%n".formatted(name, parts.length == 1 ? "true" : parts[1]);
   }
 
   void start() {

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
+import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /** What companions have to do. Each method throws an IllegalStateException if they do not. */
 public record CompanionVerdict(Stage stage) {
@@ -41,6 +42,9 @@ public record CompanionVerdict(Stage stage) {
     List<ChaosNode> all = stage.cluster().appliances();
     Export.by(all.get((int) (revision % all.size())))
         .compare(stage, revision, Optional.of(recorder.endpoint()));
+    if (stage.setUp().has(Factor.FILES)) {
+      new SavedFileVerdict(stage, recorder).afterRound();
+    }
   }
 
   /** Lets the clients write, and returns their last revision when it is called stored. */
@@ -112,7 +116,7 @@ public record CompanionVerdict(Stage stage) {
                     .anyMatch(found -> Instant.parse(found.group(1)).isAfter(since))));
   }
 
-  private Duration await(int seconds, String what, BooleanSupplier condition) {
+  Duration await(int seconds, String what, BooleanSupplier condition) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (Waits.since(start).compareTo(stage.bound(seconds)) > 0) {
@@ -124,7 +128,7 @@ public record CompanionVerdict(Stage stage) {
     return Waits.since(start);
   }
 
-  private void say(String what, Duration took) {
+  void say(String what, Duration took) {
     stage.report().accept(what + " after " + Waits.seconds(took));
   }
 }

@@ -105,6 +105,8 @@ public final class FaultCatalog {
           fault("full-load", ALONE, HardWork::fullLoad),
           fault("slow-start", ALONE, HardWork::slowStart, ROOT),
           fault("slow-defrag", ALONE, HardWork::slowDefragmentation, ROOT),
+          fault("fragment", ALONE, Fragmentation::play),
+          fault("change-file", ALONE, SavedFileVerdict::change),
           fault("store-cut", BRIEF, LostStores::cut),
           fault("store-down", ALONE, LostStores::down),
           fault("store-emptied", ORDER, LostStores::emptied),

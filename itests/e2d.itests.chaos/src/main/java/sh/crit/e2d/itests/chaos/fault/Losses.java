@@ -68,13 +68,14 @@ final class Losses {
   static void upgradeAndTotalLoss(Scene scene) {
     scene.excuses().explainOutage();
     scene.cluster().unset("etcd.binary");
+    String next = scene.stage().setUp().nextEtcd();
     for (ChaosNode member : scene.members()) {
-      scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", "3.6"));
+      scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", next));
     }
     totalLoss(scene);
     for (ChaosNode member : scene.members()) {
       String version = member.endpoint().status(PATIENCE).getVersion();
-      if (!version.startsWith("3.6.")) {
+      if (!version.startsWith(next + ".")) {
         scene.violate(member.name() + " has come back as " + version);
       }
     }

@@ -47,7 +47,17 @@ final class Ordered {
   }
 
   static void defrag(Scene scene) {
-    inTurn(scene, "defrag");
+    if (!scene.stage().hasCompanions()) {
+      inTurn(scene, "defrag");
+      return;
+    }
+    allowPauseOfOne(scene);
+    scene.others().stream()
+        .filter(ChaosNode::hasAppliance)
+        .findFirst()
+        .ifPresentOrElse(
+            companion -> give(scene, companion, "defrag", "--all"),
+            () -> scene.say("no companion is left to run e2d defrag"));
   }
 
   /** A node can have others restart only if the gossip is authenticated. */

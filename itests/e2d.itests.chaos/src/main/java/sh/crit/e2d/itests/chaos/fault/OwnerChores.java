@@ -62,9 +62,11 @@ final class OwnerChores {
   }
 
   static void upgrade(Scene scene) {
+    String next = scene.stage().setUp().nextEtcd();
     scene.excuses().explainOutage();
     for (ChaosNode member : scene.members()) {
-      scene.step(member.name() + " upgraded", () -> scene.owner().upgrade(member, scene.members()));
+      scene.step(
+          member.name() + " upgraded", () -> scene.owner().upgrade(member, scene.members(), next));
     }
   }
 

@@ -126,15 +126,16 @@ final class PowerCuts {
     scene.excuses().explainOutage();
     useDefaultTimeout(scene);
     scene.cluster().unset("etcd.binary");
+    String next = scene.stage().setUp().nextEtcd();
     ChaosNode victim = scene.victim();
     List<Function<ChaosNode, Path>> files =
         List.of(node -> node.files().etcdInstead(), PowerCuts::launch);
     for (ChaosNode member : scene.members()) {
-      if (member == victim && interrupt(scene, member, files, "upgrade", "3.6")) {
+      if (member == victim && interrupt(scene, member, files, "upgrade", next)) {
         requireUpgraded(scene, member);
       }
-      if (!isUpgraded(member)) {
-        scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", "3.6"));
+      if (!isUpgraded(scene, member)) {
+        scene.step(member.name() + " upgraded", () -> Ordered.insist(member, "upgrade", next));
       }
     }
     scene.cluster().powerOff();
@@ -142,12 +143,16 @@ final class PowerCuts {
     scene.members().forEach(member -> requireUpgraded(scene, member));
   }
 
-  private static boolean isUpgraded(ChaosNode member) {
-    return member.endpoint().status(PATIENCE).getVersion().startsWith("3.6.");
+  private static boolean isUpgraded(Scene scene, ChaosNode member) {
+    return member
+        .endpoint()
+        .status(PATIENCE)
+        .getVersion()
+        .startsWith(scene.stage().setUp().nextEtcd() + ".");
   }
 
   private static void requireUpgraded(Scene scene, ChaosNode member) {
-    if (!isUpgraded(member)) {
+    if (!isUpgraded(scene, member)) {
       scene.violate(member.name() + " was upgraded, but is back with its old version");
     }
   }

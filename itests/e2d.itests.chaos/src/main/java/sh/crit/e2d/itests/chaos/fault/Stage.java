@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
 import sh.crit.e2d.itests.chaos.history.Clientele;
@@ -14,6 +15,7 @@ import sh.crit.e2d.itests.chaos.plan.SetUp;
  *
  * @param root how an operator gets into etcd
  * @param owner who runs the etcds, in a set-up with companions
+ * @param savedFile what the companions save with files=on
  * @param slack the factor for all bounds of time
  * @param report takes the lines of the report
  */
@@ -23,6 +25,7 @@ public record Stage(
     Access root,
     Clientele clients,
     Optional<EtcdOwner> owner,
+    ChangingSecret savedFile,
     int slack,
     Consumer<String> report) {
   public boolean hasCompanions() {

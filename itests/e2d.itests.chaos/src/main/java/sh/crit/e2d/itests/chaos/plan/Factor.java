@@ -31,7 +31,13 @@ public enum Factor {
   /** An old cluster has run for longer than the default timeouts before its first fault. */
   AGE("new", "old"),
   /** With any, the members are plain etcds, and so many of their machines have a companion. */
-  COMPANIONS("0", "1", "3");
+  COMPANIONS("0", "1", "3"),
+  /** The maintenance window. */
+  WINDOW("none", "open", "closed"),
+  /** Whether the companions save a file that changes. */
+  FILES("off", "on"),
+  /** Whether the companions find their etcd through its environment file. */
+  ENVFILE("off", "on");
 
   /** The size of the database that is never drawn, because it takes minutes to fill. */
   private static final String HUGE = "2000MB";
@@ -41,8 +47,13 @@ public enum Factor {
 
   private final String prefix = name().toLowerCase(Locale.ROOT) + "=";
 
+  /** The drawn values with their prefix, which a plan asks for millions of times. */
+  @SuppressWarnings("ImmutableEnumChecker") // Stream.toList makes an immutable list.
+  private final List<String> settings;
+
   Factor(String... drawn) {
     this.drawn = List.of(drawn);
+    this.settings = Stream.of(drawn).map(prefix::concat).toList();
   }
 
   /** Returns the values that are drawn. */
@@ -52,7 +63,8 @@ public enum Factor {
 
   /** Returns a value with the name of the setting, as options and reports have it. */
   public String is(String value) {
-    return prefix + value;
+    int index = drawn.indexOf(value);
+    return index < 0 ? prefix + value : settings.get(index);
   }
 
   /**

@@ -1,19 +1,23 @@
 package sh.crit.e2d.itests.chaos.plan;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The pairs of a setting and a fault that make no sense, and are therefore never played. */
 public final class Senseless {
   /** What {@link #isSensible} demands. */
   public static final String SET_UPS =
-      "encryption=on needs tls=on and backups=on; store=s3 needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes";
+      "encryption=on needs tls=on and backups=on; store=s3 needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes; files=on needs companions and encryption=on; envfile=on needs companions";
+
+  private static final String UPGRADES = "upgrade-and-loss owner-upgrade cut-upgrade";
 
   private static final String ONLY_FOR_COMPANIONS =
       "store-cut store-down store-emptied owner-compact owner-defrag owner-replace owner-upgrade"
           + " owner-users owner-restore owner-rebuild owner-rebuild-same owner-rollback"
-          + " owner-old-disks owner-rehearsal";
+          + " owner-old-disks owner-rehearsal change-file";
 
   /** All other faults test how a node looks after its own etcd. */
   private static final List<String> FOR_COMPANIONS =
@@ -22,7 +26,7 @@ public final class Senseless {
                   + " kill-etcd kill-appliance kill-both full-disk freeze-etcd freeze-appliance"
                   + " freeze-both power-cycle majority-dies isolate one-way flap slow peer-port"
                   + " client-port rolling-restart majority-returns stalled-store filling-disk"
-                  + " stalled-disk read-only-disk wrong-clock swap-bundles")
+                  + " stalled-disk read-only-disk wrong-clock swap-bundles order-defrag fragment")
               .split(" ", -1));
 
   private static final List<Rule> RULES =
@@ -67,17 +71,23 @@ public final class Senseless {
           new Rule("store=s3", "it needs a store on a node's disk", "stalled-store filling-disk"),
           new Rule("store=s3", "it breaks the link to a directory", "store-cut store-down"),
           new Rule("store=s3", "it deletes the files of a directory", "store-emptied"),
-          new Rule(
-              "etcd=3.4", "it goes from 3.5 to 3.6", "upgrade-and-loss owner-upgrade cut-upgrade"),
-          new Rule(
-              "etcd=3.6", "it goes from 3.5 to 3.6", "upgrade-and-loss owner-upgrade cut-upgrade"),
-          new Rule(
-              "etcd=3.7", "it goes from 3.5 to 3.6", "upgrade-and-loss owner-upgrade cut-upgrade"),
+          new Rule("etcd=3.4", "e2d does not come with that etcd", UPGRADES),
+          new Rule("etcd=3.7", "there is no newer etcd", UPGRADES),
+          new Rule("files=off", "no files are saved", "change-file"),
+          new Rule("size=1", "the client's lease may postpone the defragmentation", "fragment"),
           new Rule("backups=off", "a backup starts the comparison", "changed-running"),
           new Rule("checks=off", "only etcd's own check raises the alarm", "corruption-alarm"),
           new Rule("clients=silent", "the load is made by clients", "full-load"),
           new Rule(
               "database=2MB", "it would be over at once", "slow-start slow-defrag stalled-store"));
+
+  private static final Map<String, List<Rule>> RULES_BY_FAULT =
+      mentioned().stream()
+          .distinct()
+          .collect(
+              Collectors.toMap(
+                  fault -> fault,
+                  fault -> RULES.stream().filter(rule -> rule.faults().contains(fault)).toList()));
 
   private record Rule(String setting, String reason, List<String> faults) {
     Rule(String setting, String reason, String faults) {
@@ -91,7 +101,10 @@ public final class Senseless {
   static boolean isSensible(SetUp setUp) {
     return (!setUp.has(Factor.ENCRYPTION) || (setUp.has(Factor.TLS) && setUp.has(Factor.BACKUPS)))
         && (!setUp.has(Factor.STORE) || setUp.has(Factor.BACKUPS))
-        && (!setUp.has(Factor.COMPANIONS) || suitsCompanions(setUp));
+        && (!setUp.has(Factor.COMPANIONS) || suitsCompanions(setUp))
+        && (!setUp.has(Factor.FILES)
+            || (setUp.has(Factor.COMPANIONS) && setUp.has(Factor.ENCRYPTION)))
+        && (!setUp.has(Factor.ENVFILE) || setUp.has(Factor.COMPANIONS));
   }
 
   private static boolean suitsCompanions(SetUp setUp) {
@@ -107,10 +120,9 @@ public final class Senseless {
     if (!settings.contains("companions=0") && !FOR_COMPANIONS.contains(fault)) {
       return Optional.of(fault + " makes no sense with companions: it needs nodes that run etcd");
     }
-    return RULES.stream()
-        .filter(rule -> rule.faults().contains(fault) && settings.contains(rule.setting()))
-        .map(
-            rule -> "%s makes no sense with %s: %s".formatted(fault, rule.setting(), rule.reason()))
+    return RULES_BY_FAULT.getOrDefault(fault, List.of()).stream()
+        .filter(rule -> settings.contains(rule.setting()))
+        .map(rule -> fault + " makes no sense with " + rule.setting() + ": " + rule.reason())
         .findFirst();
   }
 

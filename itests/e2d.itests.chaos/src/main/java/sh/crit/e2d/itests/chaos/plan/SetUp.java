@@ -19,27 +19,32 @@ public record SetUp(Map<Factor, String> values) {
 
   /** Returns all set-ups that make sense and have these values, the plainest first. */
   public static List<SetUp> all(Map<Factor, String> pinned) {
-    List<Map<Factor, String>> partial = List.of(Map.of());
+    Map<Factor, String> plain = new EnumMap<>(Factor.class);
+    Stream.of(Factor.values()).forEach(factor -> plain.put(factor, factor.drawn().get(0)));
+    Stream<SetUp> setUps = Stream.of(new SetUp(plain));
     for (Factor factor : Factor.values()) {
-      List<Map<Factor, String>> longer = new ArrayList<>();
-      for (Map<Factor, String> start : partial) {
-        for (String value :
-            pinned.containsKey(factor) ? List.of(pinned.get(factor)) : factor.drawn()) {
-          Map<Factor, String> next = new EnumMap<>(Factor.class);
-          next.putAll(start);
-          next.put(factor, value);
-          longer.add(next);
-        }
-      }
-      partial = longer;
+      List<String> choices =
+          pinned.containsKey(factor) ? List.of(pinned.get(factor)) : factor.drawn();
+      // A value depends only on earlier factors, so most of the millions of combinations end early.
+      setUps =
+          setUps
+              .flatMap(start -> choices.stream().map(value -> start.with(factor, value)))
+              .filter(Senseless::isSensible);
     }
-    return partial.stream()
-        .map(SetUp::new)
-        .filter(Senseless::isSensible)
+    return setUps
         .map(setUp -> Map.entry(setUp, Stream.of(Factor.values()).filter(setUp::has).count()))
         .sorted(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  private SetUp with(Factor factor, String value) {
+    if (get(factor).equals(value)) {
+      return this;
+    }
+    Map<Factor, String> changed = new EnumMap<>(values);
+    changed.put(factor, value);
+    return new SetUp(changed);
   }
 
   /** Returns few enough to go through them often, among which each pair occurs dozens of times. */
@@ -65,6 +70,11 @@ public record SetUp(Map<Factor, String> values) {
   /** Returns a value that is a number, without its unit. */
   public int number(Factor factor) {
     return Integer.parseInt(get(factor).replace("MB", ""));
+  }
+
+  /** Returns the minor version of etcd to which an upgrade leads. */
+  public String nextEtcd() {
+    return "3." + (Integer.parseInt(get(Factor.ETCD).substring("3.".length())) + 1);
   }
 
   /** Returns all settings, each like {@code size=3}. */

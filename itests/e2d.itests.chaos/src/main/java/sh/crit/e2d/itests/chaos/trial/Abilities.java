@@ -52,7 +52,8 @@ public record Abilities(
     for (Path etcd :
         Stream.concat(
                 cached().stream(),
-                Stream.of(home.resolve("etcd/etcd"), home.resolve("etcd/3.6/etcd"))
+                Stream.of("etcd/etcd", "etcd/3.6/etcd", "etcd/3.7/etcd")
+                    .map(home::resolve)
                     .filter(Files::isExecutable))
             .toList()) {
       String version = Commands.attempt(List.of(etcd.toString(), "--version")).output();
@@ -97,16 +98,15 @@ public record Abilities(
 
   /** Returns why a set-up cannot be played here; empty if it can. */
   public Optional<String> obstacle(SetUp setUp) {
-    return Stream.of(Factor.values())
-        .flatMap(factor -> obstacle(factor, setUp.get(factor)).stream())
-        .findFirst();
+    return obstacle(Factor.ETCD, setUp.get(Factor.ETCD))
+        .or(() -> obstacle(Factor.STORE, setUp.get(Factor.STORE)));
   }
 
   /** Returns why a value of a setting cannot be played here; empty if it can. */
   public Optional<String> obstacle(Factor factor, String value) {
     if (factor == Factor.ETCD && !etcds.containsKey(value)) {
       return Optional.of(
-          "etcd=%1$s needs distribution/fetch-etcd --version %1$s.PATCH".formatted(value));
+          "etcd=" + value + " needs distribution/fetch-etcd --version " + value + ".PATCH");
     }
     if (factor == Factor.STORE && value.equals("s3") && minio.isEmpty()) {
       return Optional.of("store=s3 needs curl, openssl and .ci/fetch minio " + MinioServer.VERSION);

@@ -11,6 +11,7 @@ import sh.crit.e2d.itests.chaos.Commands;
 import sh.crit.e2d.itests.chaos.Trees;
 import sh.crit.e2d.itests.chaos.Waits;
 import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.ChaosUsers;
@@ -20,6 +21,7 @@ import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
 import sh.crit.e2d.itests.chaos.cluster.MinioServer;
 import sh.crit.e2d.itests.chaos.fault.ChangedValues;
+import sh.crit.e2d.itests.chaos.fault.Fragmentation;
 import sh.crit.e2d.itests.chaos.net.Family;
 import sh.crit.e2d.itests.chaos.net.Network;
 import sh.crit.e2d.itests.chaos.plan.Factor;
@@ -73,6 +75,10 @@ final class Installer {
     return owner;
   }
 
+  ChangingSecret savedFile() {
+    return new ChangingSecret(dir.resolve("secret"));
+  }
+
   Access root() {
     return root;
   }
@@ -115,6 +121,9 @@ final class Installer {
   private void configure(ChaosCluster cluster) {
     cluster.set("etcd.binary", abilities.etcds().get(setUp.get(Factor.ETCD)));
     cluster.set("etcd.flags", flags());
+    if (setUp.has(Factor.WINDOW)) {
+      Fragmentation.setWindow(cluster, setUp.get(Factor.WINDOW).equals("open"));
+    }
     if (setUp.has(Factor.PLATFORM)) {
       cluster.fleet().usePlatform(home, dir.resolve("platform"));
     }
@@ -161,7 +170,14 @@ final class Installer {
       cluster.unset("etcd.binary");
     }
     cluster.set("snapshot.file", dir.toUri() + ChaosCluster.OWN_NAME + "/store/etcd");
-    if (setUp.has(Factor.TLS)) {
+    if (setUp.has(Factor.FILES)) {
+      savedFile().change();
+      cluster.set("companion.saveFiles", true);
+      cluster.set("companion.extraPaths", "[\"" + savedFile().path() + "\"]");
+    }
+    if (setUp.has(Factor.ENVFILE)) {
+      cluster.set("companion.of", dir.resolve(ChaosCluster.OWN_NAME).resolve("etcd.env"));
+    } else if (setUp.has(Factor.TLS)) {
       cluster.set("companion.caCert", dir.resolve("pki/ca.crt"));
       cluster.set("companion.cert", dir.resolve("pki/client.crt"));
       cluster.set("companion.key", dir.resolve("pki/client.key"));

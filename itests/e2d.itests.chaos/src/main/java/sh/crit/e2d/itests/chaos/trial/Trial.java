@@ -49,7 +49,15 @@ final class Trial implements AutoCloseable {
             Duration.ofSeconds((long) LEASE_SECONDS * slack));
     this.history = clients.history();
     this.stage =
-        new Stage(setUp, cluster, installer.root(), clients, installer.owner(), slack, report);
+        new Stage(
+            setUp,
+            cluster,
+            installer.root(),
+            clients,
+            installer.owner(),
+            installer.savedFile(),
+            slack,
+            report);
   }
 
   /** Plays a round, and returns the violations. After any, this set-up is of no further use. */
@@ -62,6 +70,9 @@ final class Trial implements AutoCloseable {
       clients.awaitWrite();
       if (stage.hasCompanions()) {
         new CompanionVerdict(stage).awaitStored();
+      }
+      if (stage.setUp().has(Factor.FILES)) {
+        stage.savedFile().change();
       }
       clients.longestGap();
       StatusPoller poller = new StatusPoller(stage, excuses);

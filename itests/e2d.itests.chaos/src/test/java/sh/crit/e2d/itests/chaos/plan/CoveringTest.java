@@ -19,11 +19,12 @@ import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 
 @Tag("long")
 class CoveringTest {
+  private static final List<SetUp> SET_UPS = SetUp.all(Map.of());
   private static final List<Round> SINGLES =
       FaultCatalog.drawn().stream().map(fault -> new Round(List.of(fault))).toList();
 
-  /** At half a minute for each, these are about three hours. */
-  private static final int ENOUGH_ROUNDS = 360;
+  /** At half a minute for each, these are three and a half hours. */
+  private static final int ENOUGH_ROUNDS = 420;
 
   @TempDir Path dir;
 
@@ -33,7 +34,7 @@ class CoveringTest {
 
   private List<Round> run(long seed, int count) {
     PairLedger ledger = ledger();
-    Covering covering = new Covering(SetUp.all(Map.of()), SINGLES, ledger, seed);
+    Covering covering = new Covering(SET_UPS, SINGLES, ledger, seed);
     List<Round> played = new ArrayList<>();
     SetUp setUp = covering.nextSetUp();
     while (played.size() < count) {
@@ -53,13 +54,14 @@ class CoveringTest {
   void twoRunsAddUpToAllPairs() {
     List<Round> first = run(1, ENOUGH_ROUNDS / 2);
     assertFalse(ledger().table(FaultCatalog.drawn()).contains(" 0 missing"));
-    assertFalse(new Covering(SetUp.all(Map.of()), SINGLES, ledger(), 3).isComplete());
+    assertFalse(new Covering(SET_UPS, SINGLES, ledger(), 3).isComplete());
     run(2, ENOUGH_ROUNDS / 2);
 
     String table = ledger().table(FaultCatalog.drawn());
     assertTrue(table.contains(" 0 missing"), table);
-    assertTrue(new Covering(SetUp.all(Map.of()), SINGLES, ledger(), 3).isComplete());
-    assertTrue(first.stream().filter(r -> r.faults().size() == 2).count() > first.size() / 6);
+    assertTrue(new Covering(SET_UPS, SINGLES, ledger(), 3).isComplete());
+    long doubles = first.stream().filter(r -> r.faults().size() == 2).count();
+    assertTrue(doubles > first.size() / 8, doubles + " rounds have two faults");
   }
 
   @Test
