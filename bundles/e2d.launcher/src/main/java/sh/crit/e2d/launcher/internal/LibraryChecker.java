@@ -185,7 +185,9 @@ final class LibraryChecker implements ConfigurationChecker {
     @Override
     public Optional<InetSocketAddress> plainClient() {
       ValueTypes.Listener client = loaded.configuration().network().client();
-      return client.tls()
+      boolean onlyGrpc =
+          loaded.configuration().get(Keys.ETCD_FLAGS).containsKey("listen-client-http-urls");
+      return client.tls() || onlyGrpc
           ? Optional.empty()
           : Optional.of(new InetSocketAddress(client.bindHost(), client.port()));
     }

@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -187,8 +189,14 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
                     1 << 20));
   }
 
+  public volatile boolean servesMetrics = true;
+
   @Override
-  public List<String> metrics(String endpoint, List<String> prefixes, Duration silence) {
+  public List<String> metrics(String endpoint, List<String> prefixes, Duration silence)
+      throws E2dException {
+    if (!servesMetrics) {
+      throw new E2dException(ErrorCode.UNREACHABLE, "etcd.metrics", endpoint, "only gRPC");
+    }
     return prefixes.stream()
         .flatMap(
             name ->

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,13 +104,17 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   private static LongSupplier quotaInForce(EtcdConfig config) {
+    Supplier<List<String>> flags = flagsInForce(config);
+    return () -> quota(flags.get().toArray(String[]::new));
+  }
+
+  /** The flags of the running etcd, or else the configured ones, each as {@code name=value}. */
+  static Supplier<List<String>> flagsInForce(EtcdConfig config) {
     NodeFiles node = new NodeFiles(Path.of(text(config.dataDir())));
-    long configured = quota(config.flags());
+    List<String> configured = Stream.ofNullable(config.flags()).flatMap(Stream::of).toList();
     return () ->
         RunningFlags.of(node)
-            .map(
-                flags ->
-                    quota(flags.stream().map(flag -> flag.substring(2)).toArray(String[]::new)))
+            .map(flags -> flags.stream().map(flag -> flag.substring(2)).toList())
             .orElse(configured);
   }
 
@@ -156,7 +161,12 @@ public final class EtcdClient implements AutoCloseable {
 
   /** Returns the client for figures of members; as {@link #content}. */
   EtcdStatistics statistics() {
-    return new StatisticsClient(channels, cluster::convert);
+    return statistics(() -> MetricsListeners.CLIENT_PORT_ONLY);
+  }
+
+  /** The same for members that may serve their metrics on other ports. */
+  EtcdStatistics statistics(Supplier<MetricsListeners> listeners) {
+    return new StatisticsClient(channels, cluster::convert, listeners);
   }
 
   /**

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -39,7 +40,11 @@ public final class EtcdClusterComponent {
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     register(context, EtcdContent.class, client.content());
     register(context, EtcdChanges.class, client.changes(files.home()));
-    register(context, EtcdStatistics.class, client.statistics());
+    Supplier<List<String>> flags = EtcdClient.flagsInForce(config);
+    register(
+        context,
+        EtcdStatistics.class,
+        client.statistics(() -> new MetricsListeners(flags.get(), config.companion())));
     register(context, EtcdKeys.class, client.keys(config.flags()));
     register(context, EtcdUsers.class, client.users(config.flags()));
     if (!config.companion()) {

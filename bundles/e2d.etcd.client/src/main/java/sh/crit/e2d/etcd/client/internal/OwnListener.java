@@ -31,7 +31,8 @@ record OwnListener(HostPort advertised, HostPort listener) {
                     .map(listener -> new OwnListener(advertised, listener)));
   }
 
-  private static String reachable(String host) {
+  /** Returns the host at which this machine reaches a listener. */
+  static String reachable(String host) {
     return switch (host) {
       case "0.0.0.0" -> "127.0.0.1";
       case "::" -> "::1";

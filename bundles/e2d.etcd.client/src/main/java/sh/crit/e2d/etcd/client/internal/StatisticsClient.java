@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.http.EtcdPage;
@@ -28,9 +30,16 @@ final class StatisticsClient implements EtcdStatistics {
 
   private final ChannelPool channels;
   private final Function<StatusResponse, EtcdCluster.MemberStatus> converter;
+  private final Supplier<MetricsListeners> listeners;
+
+  /** Where the metrics of each client URL were last found. */
+  private final Map<String, Endpoint> lastListeners = new ConcurrentHashMap<>();
 
   StatisticsClient(
-      ChannelPool channels, Function<StatusResponse, EtcdCluster.MemberStatus> converter) {
+      ChannelPool channels,
+      Function<StatusResponse, EtcdCluster.MemberStatus> converter,
+      Supplier<MetricsListeners> listeners) {
+    this.listeners = listeners;
     this.channels = channels;
     this.converter = converter;
   }
@@ -43,25 +52,49 @@ final class StatisticsClient implements EtcdStatistics {
   @Override
   public List<String> metrics(String endpoint, List<String> prefixes, Duration silence)
       throws E2dException {
-    PemFiles pem = channels.pemAt(endpoint);
     Endpoint member = channels.endpoint(endpoint);
-    String url = (member.tls() ? "https://" : "http://") + member.target() + "/metrics";
-    try (EtcdPage page = new EtcdPage(url, silence)) {
-      if (member.tls()) {
-        page.useTls(pem.context().getSocketFactory());
-        if (!member.target().equals(member.name())) {
-          // This is the node's own listener, and its certificate names the advertised host.
-          page.acceptAnyHostName();
-        }
+    List<Endpoint> candidates = new ArrayList<>(listeners.get().of(member));
+    Endpoint last = lastListeners.get(endpoint);
+    if (candidates.remove(last)) {
+      candidates.add(0, last);
+    }
+    List<String> failures = new ArrayList<>();
+    for (Endpoint listener : candidates) {
+      Optional<String> identity = identity(endpoint).filter(any -> !listener.equals(member));
+      try (EtcdPage page = new EtcdPage(url(listener), silence)) {
+        secure(page, listener, channels.pemAt(endpoint));
+        List<String> lines = select(page.body(), prefixes, identity);
+        lastListeners.put(endpoint, listener);
+        return lines;
+      } catch (IOException | GeneralSecurityException e) {
+        failures.add(url(listener) + " (" + e.getMessage() + ")");
       }
-      return select(page.body(), prefixes);
-    } catch (IOException | GeneralSecurityException e) {
-      throw new E2dException(
-          ErrorCode.UNREACHABLE,
-          "etcd.metrics",
-          endpoint,
-          endpoint + " gives no metrics: " + e.getMessage(),
-          e);
+    }
+    throw new E2dException(
+        ErrorCode.UNREACHABLE,
+        "etcd.metrics",
+        endpoint,
+        "cannot read etcd's metrics at " + String.join(" or ", failures));
+  }
+
+  /** Returns how a line begins that only the metrics of this member have. */
+  private Optional<String> identity(String endpoint) {
+    return lastStatus(endpoint)
+        .map(status -> "etcd_server_id{server_id=\"%x\"}".formatted(status.memberId()));
+  }
+
+  private static String url(Endpoint listener) {
+    return (listener.tls() ? "https://" : "http://") + listener.target() + "/metrics";
+  }
+
+  private static void secure(EtcdPage page, Endpoint listener, PemFiles pem)
+      throws E2dException, IOException, GeneralSecurityException {
+    if (listener.tls()) {
+      page.useTls(pem.context().getSocketFactory());
+      if (!listener.target().host().equals(listener.name().host())) {
+        // This is an address that etcd listens on, and its certificate names the advertised host.
+        page.acceptAnyHostName();
+      }
     }
   }
 
@@ -90,11 +123,13 @@ final class StatisticsClient implements EtcdStatistics {
     }
   }
 
-  private static List<String> select(BufferedReader answer, List<String> prefixes)
-      throws IOException {
+  private static List<String> select(
+      BufferedReader answer, List<String> prefixes, Optional<String> identity) throws IOException {
     String line = answer.readLine();
     List<String> wanted = new ArrayList<>();
+    boolean identified = identity.isEmpty();
     for (int count = 0; line != null && count < MAX_LINES; count++) {
+      identified = identified || line.startsWith(identity.orElseThrow());
       for (String prefix : prefixes) {
         if (line.startsWith(prefix)) {
           wanted.add(line);
@@ -102,6 +137,9 @@ final class StatisticsClient implements EtcdStatistics {
         }
       }
       line = answer.readLine();
+    }
+    if (!identified) {
+      throw new IOException("they belong to another server");
     }
     return wanted;
   }

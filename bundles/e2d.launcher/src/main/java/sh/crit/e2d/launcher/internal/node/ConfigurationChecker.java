@@ -31,7 +31,7 @@ public interface ConfigurationChecker {
     /** All values, with their types. */
     Configuration configuration();
 
-    /** The client address of etcd; empty if it uses TLS. */
+    /** The client address of etcd; empty if it uses TLS, or serves only gRPC. */
     Optional<InetSocketAddress> plainClient();
 
     /** Whether etcd may have to wait for the store: for a backup, or to learn of a takeover. */

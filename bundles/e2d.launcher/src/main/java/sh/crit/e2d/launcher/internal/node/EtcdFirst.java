@@ -263,6 +263,9 @@ public final class EtcdFirst {
   }
 
   private static Optional<InetSocketAddress> plainClient(RestartRecord record) {
+    if (MemberListCheck.flag(record.commandLine(), "--listen-client-http-urls=").isPresent()) {
+      return Optional.empty();
+    }
     return MemberListCheck.flag(record.commandLine(), "--listen-client-urls=").stream()
         .flatMap(urls -> Arrays.stream(urls.split(",", -1)))
         .filter(url -> url.startsWith("http:"))

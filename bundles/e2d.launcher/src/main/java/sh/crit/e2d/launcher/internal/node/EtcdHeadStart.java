@@ -35,7 +35,7 @@ final class EtcdHeadStart {
   /**
    * Checks whether etcd runs already, and so needs no head start.
    *
-   * @param client the client address of etcd; empty if it cannot be asked without TLS
+   * @param client the client address of etcd; empty if it serves no plain HTTP
    * @param most the longest delay
    */
   EtcdHeadStart(NodeFiles files, Optional<InetSocketAddress> client, Duration most) {

@@ -179,9 +179,11 @@ public final class Monitor implements AutoCloseable {
     return alerter;
   }
 
-  /** Receivers that do not take alerts, and a disk that does not take the history. Any thread. */
+  /** Failures to send alerts, to write the history, and to read etcd's metrics. Any thread. */
   public List<String> warnings() {
-    return Stream.concat(alerter.warnings().stream(), files.warnings().stream()).toList();
+    return Stream.of(alerter.warnings(), files.warnings(), sampler.warnings())
+        .flatMap(List::stream)
+        .toList();
   }
 
   /** Returns the time until the next turn. */

@@ -41,6 +41,9 @@ final class Sampler {
   /** More reads a second than the nodes themselves cause. */
   private static final double READING = 5;
 
+  /** A busy or restarting etcd may miss a request for its metrics. */
+  private static final int FAILURES_BEFORE_WARNING = 3;
+
   private static final List<String> METRICS =
       Stream.concat(LatencyMeter.METRICS.stream(), LoadMeter.METRICS.stream()).toList();
 
@@ -62,6 +65,8 @@ final class Sampler {
   private long begunNanos;
   private Optional<Reading> point = Optional.empty();
   private long metricsNanos;
+  private int failures;
+  private volatile List<String> warnings = List.of();
 
   /**
    * The node's status.
@@ -102,6 +107,11 @@ final class Sampler {
 
   ClientLoad load() {
     return load;
+  }
+
+  /** Why there are no metrics of an etcd that answers otherwise. Any thread. */
+  List<String> warnings() {
+    return warnings;
   }
 
   /** What this node's etcd last told anybody; core asks it every few seconds. */
@@ -190,6 +200,7 @@ final class Sampler {
     if (now.own().isEmpty()) {
       timeline.add(new TimelinePoint(time, null, null, null, null, null));
       load = ClientLoad.UNKNOWN;
+      forgetFailures();
       return;
     }
     MemberStatus own = now.own().get();
@@ -203,7 +214,7 @@ final class Sampler {
                     / 100.0);
     boolean idle = before.flatMap(Reading::own).filter(p -> p.index() == own.index()).isPresent();
     boolean read = load.reads() != null && load.reads() > READING;
-    boolean due = !idle || read || now.nanos() - metricsNanos >= METRICS_AT_REST;
+    boolean due = !idle || read || failures > 0 || now.nanos() - metricsNanos >= METRICS_AT_REST;
     Double fsync = due ? measure(status).fsync() : null;
     timeline.add(
         new TimelinePoint(
@@ -220,12 +231,32 @@ final class Sampler {
         load = loadMeter.next(lines, status.etcdPid(), nanos.getAsLong());
         Latency measured = meter.next(lines);
         latency = measured.or(latency);
+        forgetFailures();
         return measured;
       }
     } catch (E2dException e) {
-      LOG.debug("no metrics of etcd: {}", e.getMessage());
+      noteFailure(e);
     }
     load = ClientLoad.UNKNOWN;
     return Latency.UNKNOWN;
+  }
+
+  private void noteFailure(E2dException failure) {
+    if (++failures == FAILURES_BEFORE_WARNING) {
+      String warning =
+          "latency and load are unknown: "
+              + failure.getMessage()
+              + "; set listen-client-http-urls or listen-metrics-urls in etcd.flags to where etcd serves HTTP";
+      LOG.warn("{}", warning);
+      warnings = List.of(warning);
+      latency = Latency.UNKNOWN;
+    } else {
+      LOG.debug("{}", failure.getMessage());
+    }
+  }
+
+  private void forgetFailures() {
+    failures = 0;
+    warnings = List.of();
   }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -40,5 +41,21 @@ class SamplerTest {
     assertEquals(3, sources.statusAsked.get());
     assertEquals(
         List.of(1.98), timeline.points(Instant.now()).stream().map(TimelinePoint::fsync).toList());
+  }
+
+  @Test
+  void warnsWhileMetricsAreMissingRepeatedly() {
+    TimelineStore timeline = new TimelineStore(dir, Runnable::run);
+    AtomicLong nanos = new AtomicLong();
+    Sampler sampler =
+        new Sampler(sources, Runnable::run, timeline, InstantSource.system(), nanos::get);
+    List<Boolean> warned = new ArrayList<>();
+    for (int minute = 0; minute < 5; minute++) {
+      sources.servesMetrics = minute == 4;
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+      sampler.poll(sources, "", false, () -> {});
+      warned.add(sampler.warnings().toString().contains("only gRPC"));
+    }
+    assertEquals(List.of(false, false, true, true, false), warned);
   }
 }
