@@ -31,9 +31,10 @@
 
     <!-- The etcd of the quickstart and of the bundles' tests. Held back to what Debian has, so that they need no Go. -->
     <etcd.version>3.5.30</etcd.version>
-    <!-- The two etcds of the archive, the packages and the image. New clusters get the newer one. -->
+    <!-- The etcds of the archive, the packages and the image. New clusters get the "newer" one; see DefaultEtcd. -->
     <etcd.older.version>3.5.37</etcd.older.version>
     <etcd.newer.version>3.6.18</etcd.newer.version>
+    <etcd.latest.version>3.7.5</etcd.latest.version>
     <!-- A directory with etcd, etcdctl and etcdutl; given as -De2d.etcd.dir=…, nothing is fetched. -->
     <e2d.etcd.dir>${maven.multiModuleProjectDirectory}/target/etcd/${etcd.version}</e2d.etcd.dir>
     <!-- Heap of each JVM that runs a module's tests: memory growing with the data must show. -->

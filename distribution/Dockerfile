@@ -16,7 +16,7 @@ RUN jlink --add-modules "$JAVA_MODULES" --compress=2 --strip-debug --no-header-f
 ARG VERSION
 ADD e2d-${VERSION}.tar.gz /build/
 RUN mv "/build/e2d-$VERSION" /usr/lib/e2d \
- && { test -x /usr/lib/e2d/etcd/3.6/etcd || { echo 'This archive has no etcd 3.6; build it with ./mvnw package -DskipTests.' && false; }; }
+ && { test -x /usr/lib/e2d/etcd/3.7/etcd || { echo 'This archive has no etcd 3.7; build it with ./mvnw package -DskipTests.' && false; }; }
 
 FROM debian:bookworm-slim
 COPY --from=build /opt/java /opt/java

@@ -182,6 +182,7 @@
               <arguments>
                 <argument>${project.basedir}/src/build/add-etcd</argument>
                 <argument>${e2d.output}/e2d-${project.version}</argument>
+                <argument>${etcd.latest.version}</argument>
                 <argument>${etcd.newer.version}</argument>
                 <argument>${etcd.older.version}</argument>
                 <argument>${e2d.arch}</argument>
@@ -218,6 +219,7 @@
                 <argument>${project.basedir}/src/build/bom</argument>
                 <argument>${e2d.output}/e2d-${project.version}-sbom.json</argument>
                 <argument>${e2d.output}/e2d-${project.version}</argument>
+                <argument>${etcd.latest.version}</argument>
                 <argument>${etcd.newer.version}</argument>
                 <argument>${etcd.older.version}</argument>
               </arguments>
@@ -355,6 +357,7 @@ It includes etcd.</description>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/bin/</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/etcd</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/3.6/etcd</prefix></when><mode>0755</mode></rule>
+                    <rule><when><type>file</type><prefix>/usr/lib/e2d/etcd/3.7/etcd</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><prefix>/usr/lib/e2d/lib/make-archives</prefix></when><mode>0755</mode></rule>
                     <rule><when><type>file</type><suffix>/new-plugin</suffix></when><mode>0755</mode></rule>
                     <rule><when><prefix>/usr/share/doc/e2d/LICENSE</prefix></when><license>true</license><last>true</last></rule>

@@ -48,6 +48,9 @@ find_appliance() {
   require_appliance "$home"
 }
 
+# Prints the directory of the etcd that a new cluster runs.
+default_etcd() { if [ -d "$1/etcd/3.6" ]; then echo "$1/etcd/3.6"; else echo "$1/etcd"; fi; } # appliance
+
 # Runs the script again as the root of namespaces of its own, unless that has happened.
 enter_namespaces() { # options of unshare, arguments of the script
   local refusal

@@ -8,8 +8,8 @@ require flock openssl
 
 use_tools() { etcd=$1/etcd etcdctl=$1/etcdctl etcdutl=$1/etcdutl; } # directory
 
-# A new cluster runs the newest etcd of the appliance, so bare etcds and the tools have that version too.
-use_tools "$(find "$home/etcd" -maxdepth 1 -type d | sort -V | tail -n 1)"
+# Bare etcds and the tools have the version of a new cluster.
+use_tools "$(default_etcd "$home")"
 
 # Lets all nodes run the etcd that earlier releases have too.
 use_older_etcd() {

@@ -10,6 +10,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.common.etcd.BundledEtcds;
+import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.launcher.Main;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 
@@ -18,7 +19,7 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
  *
  * @param e2d of the appliance
  * @param java of the running JVM
- * @param etcd the newest of {@code etcds}
+ * @param etcd the one of {@code etcds} that new clusters get
  * @param etcds of the etcds that come with e2d, the oldest first
  */
 record Versions(String e2d, String java, String etcd, List<String> etcds) {
@@ -37,9 +38,10 @@ record Versions(String e2d, String java, String etcd, List<String> etcds) {
   }
 
   static Versions of(ApplianceLayout layout) {
-    List<String> etcds = BundledEtcds.in(layout.home()).stream().map(Versions::ask).toList();
-    String newest = etcds.isEmpty() ? NONE : etcds.get(etcds.size() - 1);
-    return new Versions(own(), System.getProperty("java.version"), newest, etcds);
+    List<Path> bundled = BundledEtcds.in(layout.home());
+    List<String> etcds = bundled.stream().map(Versions::ask).toList();
+    String forNewClusters = etcds.isEmpty() ? NONE : etcds.get(DefaultEtcd.indexIn(bundled));
+    return new Versions(own(), System.getProperty("java.version"), forNewClusters, etcds);
   }
 
   private static String ask(Path binary) {

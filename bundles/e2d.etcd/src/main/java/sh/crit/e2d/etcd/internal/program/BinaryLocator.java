@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.etcd.BundledEtcds;
+import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.common.files.FileIdentity;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.spi.etcd.Lineage;
@@ -99,13 +100,14 @@ public final class BinaryLocator {
   }
 
   /**
-   * Returns the configured etcd, or else the newest at hand that accepts these flags.
+   * Returns the configured etcd, or else the default one, or an older one if only that accepts
+   * these flags.
    *
    * @throws E2dException ETCD_MISSING
    */
-  EtcdBinary newest(List<String> flags) throws E2dException {
+  EtcdBinary forNewCluster(List<String> flags) throws E2dException {
     List<Path> paths = find();
-    for (int index = paths.size() - 1; index > 0; index--) {
+    for (int index = DefaultEtcd.indexIn(paths); index > 0; index--) {
       try {
         VersionQuery.mustTake(paths.get(index), flags);
         return at(paths.get(index));
@@ -136,7 +138,7 @@ public final class BinaryLocator {
     throw missing(
         Path.of(version),
         "e2d comes with "
-            + (versions.isEmpty() ? "no etcd" : "etcd " + String.join(" and ", versions))
+            + (versions.isEmpty() ? "no etcd" : "etcd " + String.join(", ", versions))
             + "; install etcd "
             + version
             + " and give its full path",

@@ -56,7 +56,7 @@ public final class EtcdSelector {
    */
   public EtcdBinary configured() throws E2dException {
     if (!Files.exists(files.member())) {
-      return configured.newest(List.of());
+      return configured.forNewCluster(List.of());
     }
     String last = KeptVersion.ofLastStart(files);
     return configured.locate(last.isEmpty() ? KeptVersion.orOwn(files) : last);
@@ -82,7 +82,7 @@ public final class EtcdSelector {
    * @throws E2dException ETCD_MISSING
    */
   public EtcdBinary founding(List<String> flags) throws E2dException {
-    return unlessReplaced(configured.newest(flags));
+    return unlessReplaced(configured.forNewCluster(flags));
   }
 
   /**

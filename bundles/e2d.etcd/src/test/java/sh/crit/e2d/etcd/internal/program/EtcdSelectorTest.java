@@ -39,6 +39,7 @@ class EtcdSelectorTest {
     Files.createDirectories(files.home());
     etcd("etcd/etcd", "3.5.30");
     etcd("etcd/3.6/etcd", "3.6.17");
+    etcd("etcd/3.7/etcd", "3.7.5");
     locator =
         new BinaryLocator(
             Optional.empty(), Optional.of(dir), SearchPath.parse(""), files.etcdLaunch());
@@ -71,13 +72,14 @@ class EtcdSelectorTest {
   }
 
   @Test
-  void aNewClusterGetsTheNewestThatAcceptsItsFlags() throws Exception {
+  void aNewClusterGetsTheDefaultOrAnOlderOneThatAcceptsItsFlags() throws Exception {
+    assertEquals("3.6.17", selector.next().version().text());
     assertEquals("3.6.17", selector.founding(List.of()).version().text());
     assertEquals("3.5.30", selector.founding(List.of("--enable-v2=true")).version().text());
   }
 
   @ParameterizedTest
-  @CsvSource({"'',3.5.30", "3.4.0,3.5.30", "3.5.0,3.5.30", "3.6.0,3.6.17"})
+  @CsvSource({"'',3.5.30", "3.4.0,3.5.30", "3.5.0,3.5.30", "3.6.0,3.6.17", "3.7.0,3.7.5"})
   void aClusterAndDataKeepTheirVersion(String version, String selected) throws Exception {
     assertEquals(selected, selector.joining(version).version().text());
     data(version);
@@ -93,13 +95,13 @@ class EtcdSelectorTest {
 
   @Test
   void dataOfALaterVersionIsRefused() throws Exception {
-    data("3.7.0");
+    data("3.8.0");
     E2dException refusal = assertThrows(E2dException.class, selector::nextOnData);
     assertEquals(ErrorCode.ETCD_MISSING, refusal.code());
     assertEquals(
         "the data in "
             + files.member()
-            + " is of etcd 3.7, and etcd 3.6.17 cannot start on it; download etcd 3.7 from"
+            + " is of etcd 3.8, and etcd 3.7.5 cannot start on it; download etcd 3.8 from"
             + " etcd.io, and set etcd.binary to its path",
         refusal.getMessage());
   }
@@ -125,10 +127,10 @@ class EtcdSelectorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"3.7", "3.6.1"})
+  @ValueSource(strings = {"3.8", "3.6.1"})
   void aVersionThatDoesNotComeWithE2dIsRefused(String version) {
     assertEquals(
-        "e2d comes with etcd 3.5.30 and 3.6.17; install etcd "
+        "e2d comes with etcd 3.5.30, 3.6.17, 3.7.5; install etcd "
             + version
             + " and give its full path",
         assertThrows(E2dException.class, () -> locator.bundled(version)).getMessage());
@@ -140,6 +142,10 @@ class EtcdSelectorTest {
     "3.0.0,3.6.17,3.6.17,''",
     "3.4.0,3.6.17,3.6.17,''",
     "3.6.0,3.5.30,3.6.17,3.6.0",
+    "3.6.0,3.7.5,3.7.5,3.6.0",
+    "3.5.0,3.7.5,3.7.5,''",
+    "3.7.0,3.6.17,3.7.5,3.7.0",
+    "3.6.0,'',3.6.17,3.6.0",
     "3.5.0,'',3.5.30,3.5.0"
   })
   void restoredDataStartsWithWhatItsClusterRan(
@@ -181,5 +187,14 @@ class EtcdSelectorTest {
     Files.delete(files.etcdLaunch());
     String refusal = assertThrows(E2dException.class, selector::nextOnData).getMessage();
     assertTrue(refusal.contains("remove etcd.binary"), refusal);
+  }
+
+  @Test
+  void anUpdateOfE2dUpgradesNoMember() throws Exception {
+    data("3.6.0");
+    started(selector.nextOnData());
+    updateE2d();
+    assertEquals("3.6.100", selector.wanted().version().text());
+    assertEquals("3.6.100", selector.nextOnData().version().text());
   }
 }

@@ -1,0 +1,23 @@
+package sh.crit.e2d.common.etcd;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The one of the {@link BundledEtcds} that new clusters get. A later one runs only after an
+ * upgrade, or on data of its version.
+ */
+public final class DefaultEtcd {
+  private static final Path FILE = Path.of("3.6", "etcd");
+
+  private DefaultEtcd() {}
+
+  /** Returns its position, or the last position if it is missing. */
+  public static int indexIn(List<Path> etcds) {
+    return IntStream.range(0, etcds.size())
+        .filter(index -> etcds.get(index).endsWith(FILE))
+        .findFirst()
+        .orElse(etcds.size() - 1);
+  }
+}
