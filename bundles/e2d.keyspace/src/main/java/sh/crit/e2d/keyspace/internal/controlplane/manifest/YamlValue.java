@@ -1,0 +1,80 @@
+package sh.crit.e2d.keyspace.internal.controlplane.manifest;
+
+import java.io.ByteArrayInputStream;
+import java.util.List;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.composer.Composer;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.reader.UnicodeReader;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * A part of an untrusted YAML document. No objects are constructed, and scalars stay text. A part
+ * that is absent or has another type is empty.
+ */
+public final class YamlValue {
+  private static final YamlValue ABSENT = new YamlValue(null);
+
+  private final Node node;
+
+  private YamlValue(Node node) {
+    this.node = node;
+  }
+
+  /** Returns the first mapping in a file, or an absent value if the file is invalid. */
+  public static YamlValue parse(byte[] file) {
+    LoaderOptions options = new LoaderOptions();
+    StreamReader text = new StreamReader(new UnicodeReader(new ByteArrayInputStream(file)));
+    try {
+      Composer documents = new Composer(new ParserImpl(text, options), new Resolver(), options);
+      while (documents.checkNode()) {
+        if (documents.getNode() instanceof MappingNode mapping) {
+          return new YamlValue(mapping);
+        }
+      }
+      return ABSENT;
+    } catch (YAMLException | IllegalArgumentException e) {
+      // The parser's message quotes the file, which may be secret.
+      return ABSENT;
+    }
+  }
+
+  public boolean isPresent() {
+    return node != null && !Tag.NULL.equals(node.getTag());
+  }
+
+  public YamlValue get(String key) {
+    YamlValue found = ABSENT;
+    if (node instanceof MappingNode mapping) {
+      for (NodeTuple entry : mapping.getValue()) {
+        if (entry.getKeyNode() instanceof ScalarNode name && name.getValue().equals(key)) {
+          found = new YamlValue(entry.getValueNode());
+        }
+      }
+    }
+    return found;
+  }
+
+  public List<YamlValue> items() {
+    return node instanceof SequenceNode list
+        ? list.getValue().stream().map(YamlValue::new).toList()
+        : List.of();
+  }
+
+  public String text() {
+    return isPresent() && node instanceof ScalarNode scalar ? scalar.getValue() : "";
+  }
+
+  /** Returns the items of a list, or a scalar as the only item. */
+  public List<String> texts() {
+    return text().isEmpty() ? items().stream().map(YamlValue::text).toList() : List.of(text());
+  }
+}
