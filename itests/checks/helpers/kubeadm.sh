@@ -4,8 +4,10 @@
 #
 # The script that sources this file has sourced base.sh and set "work", and calls the function that its arguments name after "--call".
 # If it sets "with_systemd", systemd is the first process, and packages can be installed there.
+# If it sets "endpoint", that host name is the controlPlaneEndpoint. "image_prefix" selects the images by their file names.
 
-address=10.77.0.1
+node_name=node address=10.77.0.1
+[ ! -s "$work/state/identity" ] || read -r node_name address <"$work/state/identity"
 pods=10.244.0.0/24
 cgroup=e2d-kubeadm-$(printf %s "$work" | cksum | cut -d' ' -f1)
 programs=$cache/kubeadm-1.34
@@ -108,8 +110,15 @@ inside() {
 }
 
 cluster_up() {
+  machine_up node 10.77.0.1
+  inside init_cluster
+}
+
+# Starts a machine that has the images, but no cluster.
+machine_up() { # name, address
   local dir
   mkdir -p "$work"/state/{etc,etc-work,lib,log,home}
+  echo "$1 $2" >"$work/state/identity"
   own_cgroups >"$work/cgroups"
   while read -r dir; do
     mkdir "$dir"
@@ -128,7 +137,7 @@ cluster_up() {
   ) </dev/null >"$work/state/log/init.log" 2>&1 &
   within 60 test -e "$work/state/started"
   pgrep -P $! >"$work/pid"
-  inside init_cluster
+  inside import_images
 }
 
 boot() {
@@ -166,17 +175,17 @@ boot() {
   done
   mount --make-rshared /
 
-  hostname node
+  hostname "$node_name"
   rm -f /etc/hostname
   rm -f /etc/hosts /etc/resolv.conf
-  printf '127.0.0.1 localhost\n%s node\n' $address >/etc/hosts
+  printf '127.0.0.1 localhost\n%s %s\n' "$address" "$node_name${endpoint:+ $endpoint}" >/etc/hosts
   echo 'nameserver 127.0.0.1' >/etc/resolv.conf
   [ -s /etc/machine-id ] || tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
   # A kernel may have nf_tables without its modules for NAT and for iptables' matches.
   for name in {iptables,ip6tables}{,-save,-restore}; do ln -sfn /usr/sbin/xtables-legacy-multi "/etc/alternatives/$name"; done
   ip link set lo up
   ip link add node0 type veth peer name nowhere
-  ip address add $address/24 dev node0
+  ip address add "$address/24" dev node0
   ip link set nowhere up
   ip link set node0 up
   ip route add default dev node0
@@ -211,7 +220,7 @@ END
 
 run_kubelet() {
   until [ -s /var/lib/kubelet/config.yaml ] && [ -s /etc/kubernetes/kubelet.conf ]; do sleep 1; done
-  exec kubelet --config /var/lib/kubelet/config.yaml --kubeconfig /etc/kubernetes/kubelet.conf --node-ip $address
+  exec kubelet --config /var/lib/kubelet/config.yaml --kubeconfig /etc/kubernetes/kubelet.conf --node-ip "$address"
 }
 
 run_proxy() {
@@ -266,11 +275,15 @@ RestartSec=1
 END
 }
 
-init_cluster() {
-  local file i
+import_images() {
+  local file
   say "containerd"
   within 60 ctr version
-  for file in "$work"/images/*.tar; do ctr -n k8s.io images import "$file"; done
+  for file in "$work/images/${image_prefix:-}"*.tar; do ctr -n k8s.io images import "$file"; done
+}
+
+init_cluster() {
+  local i
   cat >kubeadm.yaml <<END
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
@@ -281,6 +294,7 @@ skipPhases: [addon/kube-proxy]
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: $(kubeadm version -o short)
+controlPlaneEndpoint: "${endpoint:-}"
 imageRepository: localhost
 etcd: {local: {imageTag: 3.6.0}}
 dns: {imageTag: v1.8.4}

@@ -1,0 +1,82 @@
+package sh.crit.e2d.keyspace.internal.controlplane.guide;
+
+import java.util.ArrayList;
+import java.util.List;
+import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+
+/** The steps for k3s and RKE2, which keep their CAs in etcd, encrypted with the server token. */
+final class K3sSteps {
+  private static final String TOKEN = "/server/token";
+
+  private final List<String> paths;
+  private final String system;
+  private final StepsText text;
+
+  K3sSteps(ControlPlaneFiles files, StepsText text) {
+    this.paths = files.files().keySet().stream().map(name -> "/" + name).toList();
+    this.system = files.system();
+    this.text = text;
+  }
+
+  void write(List<String> oldNodes) {
+    if (paths.stream().anyMatch(path -> path.endsWith("/config.yaml.d/50-rancher.yaml"))) {
+      text.section("Rancher manages this cluster. Restore it through Rancher, never by a reset.");
+      return;
+    }
+    text.section(
+        """
+        If Rancher manages this cluster, stop here, and restore it through Rancher.
+        Install the old version of %s with the old flags except --server, but do not start it.
+        Use a new host name, because an old Node only accepts its old node password.
+        """
+            .formatted(system));
+    reset();
+    text.list("Delete the old Nodes with kubectl delete node:", oldNodes);
+    text.comment(
+        """
+        Point the registration address at this machine. Join the other servers one at a time,
+        with server: and the same token, and restart the agents.
+        """);
+  }
+
+  private void reset() {
+    String usual = "/var/lib/rancher/" + system;
+    String token =
+        paths.stream()
+            .filter(path -> path.endsWith(TOKEN) && StepsText.isPlainPath(path))
+            .findFirst()
+            .orElse(usual + TOKEN);
+    List<String> commands = requireConfiguration();
+    String stored = token.substring(0, token.length() - TOKEN.length());
+    String dataDir = text.dataDirectory(stored, usual, commands);
+    String tokenFile = StepsText.word("files" + token);
+    commands.add(StepsText.require("test -s " + tokenFile, "Put the old token in files" + token));
+    commands.add(
+        StepsText.require(
+            "test ! -e " + dataDir + "/server/db", "This machine already has a database"));
+    commands.add(
+        "%s server --cluster-reset --cluster-reset-restore-path=%s --etcd-s3=false"
+                .formatted(system, text.snapshot())
+            + " --data-dir=%s --token=\"$(cat %s)\"".formatted(dataDir, tokenFile));
+    commands.add("systemctl enable --now " + (system.equals("k3s") ? "k3s" : "rke2-server"));
+    text.comment("If the service has flags, add them to the reset command.");
+    text.block(commands);
+  }
+
+  /** The operator copies the configuration, because it can specify binaries and files to write. */
+  private List<String> requireConfiguration() {
+    List<String> others = paths.stream().filter(path -> !path.endsWith(TOKEN)).toList();
+    text.list(
+        """
+        Copy these from files/ to their old paths. In the configuration, remove server:, token:
+        and token-file:, and update the name and the addresses of the node:
+        """,
+        others);
+    List<String> commands = new ArrayList<>();
+    others.stream()
+        .filter(path -> path.startsWith("/etc/rancher/" + system + "/config.yaml"))
+        .filter(StepsText::isPlainPath)
+        .forEach(path -> commands.add("ls " + StepsText.word(path) + " >/dev/null"));
+    return commands;
+  }
+}

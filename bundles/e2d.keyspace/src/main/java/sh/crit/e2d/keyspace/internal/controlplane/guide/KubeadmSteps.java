@@ -1,0 +1,149 @@
+package sh.crit.e2d.keyspace.internal.controlplane.guide;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The steps for kubeadm and kubespray. Both variants run kubeadm init, because the kubelet's
+ * configuration and certificate were lost with the machine.
+ */
+final class KubeadmSteps {
+  private static final String OPTIONS = " --config kubeadm.yaml --node-name=\"$NODE\"";
+
+  /** Skipping only the addons would upload a configuration in which they are disabled. */
+  private static final String SKIPPED_AT_NEW_ADDRESS = "preflight,upload-config/kubeadm,addon";
+
+  private static final String SKIPPED_AT_OLD_ADDRESS =
+      "preflight,certs,etcd,control-plane,upload-config,mark-control-plane,bootstrap-token,addon";
+
+  private final KubeadmMachine machine;
+  private final ClusterFacts facts;
+  private final KubeadmYaml yaml;
+  private final StepsText text;
+
+  KubeadmSteps(KubeadmMachine machine, ClusterFacts facts, StepsText text) {
+    this.machine = machine;
+    this.facts = facts;
+    this.yaml = new KubeadmYaml(machine, facts);
+    this.text = text;
+  }
+
+  void write() {
+    text.generate("kubeadm.yaml", yaml.text());
+    if (machine.hasExternalEtcd()) {
+      ExternalEtcdSteps.write(machine.files(), text);
+      text.comment("When etcd serves the restored data, set RESTORED=yes on the control plane.");
+    }
+    prepare();
+    text.section("A. With the old name and address, which is preferred. Uses the saved manifests.");
+    restore(true);
+    describeNewAddress();
+    restore(false);
+    text.section("Join the other control plane machines, and restart the kubelets of the workers.");
+    if (machine.files().system().equals("kubespray")) {
+      text.comment("To join them, run cluster.yml with this machine first in the old inventory.");
+    }
+    text.list(
+        "These flags were edited by hand. kubeadm.yaml has them, but kubeadm join omits them:",
+        yaml.manualFlags());
+  }
+
+  private void prepare() {
+    text.section(
+        """
+        Install a container runtime, and kubeadm, kubelet and kubectl %s.
+        Set the shell variables NODE and ADDRESS to the Node name and IP address of this machine.
+        The old machine had NODE=%s ADDRESS=%s
+        """
+            .formatted(
+                StepsText.inert(machine.setting("kubernetesVersion")),
+                StepsText.inert(machine.name()),
+                StepsText.inert(machine.address())));
+    String endpoint = machine.setting("controlPlaneEndpoint");
+    if (!endpoint.isEmpty()) {
+      text.comment("Point " + StepsText.inert(endpoint) + " at this machine.");
+    }
+    if (machine.hasExternalCa()) {
+      text.comment("ca.key was not saved. Issue kubeconfigs, and for B certificates, with your CA.");
+    }
+    text.list(
+        "The steps do not copy these saved files. Review them, and copy those that you need:",
+        machine.notCopied());
+    text.list(
+        "The last command deletes the old control plane Nodes, except NODE:",
+        facts.controlPlaneNodes());
+    text.comment("Then run either A or B.");
+  }
+
+  private void describeNewAddress() {
+    text.section(
+        """
+        B. With a new address. Creates certificates and manifests from kubeadm.yaml, which has the
+        flags and host paths of the saved manifests, but no other edits and no volumes of etcd.
+        """);
+    String host = machine.setting("controlPlaneEndpoint").replaceAll(":\\d+$|[\\[\\]]", "");
+    if (host.isEmpty() || machine.oldAddresses().contains(host)) {
+      text.comment(
+          """
+          This cluster has no controlPlaneEndpoint that can move. After B, change the address in
+          every kubeconfig, also on the workers, and in the ConfigMaps kube-proxy and kubeadm-config.
+          """);
+    }
+    text.list("First update these old addresses in kubeadm.yaml:", yaml.oldAddresses());
+  }
+
+  private void restore(boolean oldAddress) {
+    List<String> commands = guards(oldAddress);
+    commands.add(
+        "sed -i \"s/^  advertiseAddress: .*/  advertiseAddress: '$ADDRESS'/\" kubeadm.yaml");
+    String copy =
+        text.copy(oldAddress ? "old-address.list" : "new-address.list", machine.copied(oldAddress));
+    // Preflight checks come before any change, so that the block can be repeated if one fails.
+    String preflight = "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
+    if (machine.hasExternalEtcd()) {
+      commands.add(StepsText.requireVariables("RESTORED"));
+      commands.add(preflight + "ExternalEtcdVersion,ExternalEtcdClientCertificates");
+    } else {
+      String dataDir = text.dataDirectory(machine.dataDir(), "/var/lib/etcd", commands);
+      commands.add(
+          preflight + StepsText.word("DirAvailable-" + machine.dataDir().replace('/', '-')));
+      String url = "https://" + (machine.address().contains(":") ? "[$ADDRESS]" : "${ADDRESS}");
+      commands.addAll(
+          text.restoreEtcd(
+              dataDir, "\"$NODE\"", "\"" + url + ":2380\"", "\"$NODE=" + url + ":2380\""));
+    }
+    commands.add(copy);
+    String skipped = oldAddress ? SKIPPED_AT_OLD_ADDRESS : SKIPPED_AT_NEW_ADDRESS;
+    commands.add("kubeadm init" + OPTIONS + " --skip-phases=" + skipped + ",show-join-command");
+    commands.add(
+        "kubectl --kubeconfig /etc/kubernetes/admin.conf delete node"
+            + " -l node-role.kubernetes.io/control-plane"
+            + " --field-selector 'metadata.name!='\"$NODE\"");
+    text.block(commands);
+  }
+
+  private List<String> guards(boolean oldAddress) {
+    List<String> commands = new ArrayList<>();
+    commands.add(StepsText.requireVariables("NODE", "ADDRESS"));
+    if (oldAddress) {
+      commands.add(
+          StepsText.require(
+              "test \"$ADDRESS\" = " + StepsText.word(machine.address()),
+              "This is a new address, so use B"));
+    }
+    commands.add(
+        StepsText.require(
+            "ip -o address | grep -F \" $ADDRESS/\" >/dev/null",
+            "This machine does not have ADDRESS"));
+    commands.add(
+        StepsText.require(
+            "test ! -e /var/lib/kubelet/pki/kubelet-client-current.pem -a ! -e "
+                + KubeadmMachine.manifest(KubeadmMachine.API_SERVER),
+            "This machine already belongs to a cluster"));
+    List<String> needed = machine.prerequisites(oldAddress);
+    text.list("First put these files in place, from files/ if they were saved:", needed);
+    needed.forEach(path -> commands.add("ls " + StepsText.word(path) + " >/dev/null"));
+    return commands;
+  }
+}

@@ -1,0 +1,164 @@
+package sh.crit.e2d.keyspace.internal.controlplane.guide;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
+import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod.Flag;
+import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod.Mount;
+
+/**
+ * The configuration for kubeadm init. It takes all flags from the saved manifests, because those
+ * were in force, whatever the stored ClusterConfiguration says.
+ */
+final class KubeadmYaml {
+  private final KubeadmMachine machine;
+  private final Map<String, Object> cluster;
+  private final Map<String, Object> kubelet;
+  private final Set<String> manualFlags = new TreeSet<>();
+
+  KubeadmYaml(KubeadmMachine machine, ClusterFacts facts) {
+    this.machine = machine;
+    cluster = load(facts.clusterConfiguration());
+    cluster.put("kind", "ClusterConfiguration");
+    kubelet = load(facts.kubeletConfiguration());
+    kubelet.putIfAbsent("apiVersion", "kubelet.config.k8s.io/v1beta1");
+    kubelet.put("kind", "KubeletConfiguration");
+    adopt(KubeadmMachine.API_SERVER, child(cluster, "apiServer"));
+    adopt("kube-controller-manager", child(cluster, "controllerManager"));
+    adopt("kube-scheduler", child(cluster, "scheduler"));
+    if (!machine.hasExternalEtcd()) {
+      Map<String, Object> etcd = child(child(cluster, "etcd"), "local");
+      adopt("etcd", etcd);
+      etcd.remove("extraVolumes"); // kubeadm has no such field for etcd.
+      etcd.put("dataDir", machine.dataDir());
+    }
+  }
+
+  /** Returns an empty map for an invalid document. */
+  static Map<String, Object> load(String yaml) {
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(0);
+    try {
+      return mapping(new Yaml(new SafeConstructor(options)).load(yaml));
+    } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
+      return new LinkedHashMap<>();
+    }
+  }
+
+  /** Returns the flags that were edited in a manifest, without values, which may be secret. */
+  Set<String> manualFlags() {
+    return manualFlags;
+  }
+
+  String text() {
+    String port = machine.flag(KubeadmMachine.API_SERVER, "secure-port");
+    Map<String, Object> init = new LinkedHashMap<>();
+    init.put("apiVersion", machine.setting("apiVersion"));
+    init.put("kind", "InitConfiguration");
+    Map<String, Object> endpoint = child(init, "localAPIEndpoint");
+    endpoint.put("advertiseAddress", "ADDRESS");
+    endpoint.put("bindPort", port.matches("\\d{1,5}") ? Integer.parseInt(port) : 6443);
+    DumperOptions options = new DumperOptions();
+    options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+    options.setSplitLines(false);
+    return new Yaml(options).dumpAll(List.of(init, cluster, kubelet).iterator());
+  }
+
+  /** Returns the lines that still contain an old machine's address. */
+  List<String> oldAddresses() {
+    List<String> lines = text().lines().toList();
+    List<String> found = new ArrayList<>();
+    for (String address : machine.oldAddresses()) {
+      Pattern whole = Pattern.compile("(?<![\\w.])" + Pattern.quote(address) + "(?![\\w.])");
+      for (int i = 0; i < lines.size(); i++) {
+        if (whole.matcher(lines.get(i)).find()) {
+          found.add("line " + (i + 1) + ": " + address);
+        }
+      }
+    }
+    return found;
+  }
+
+  private void adopt(String component, Map<String, Object> section) {
+    Optional<StaticPod> pod = machine.pod(component);
+    if (pod.isEmpty()) {
+      return;
+    }
+    List<Flag> flags =
+        pod.get().flags().stream().filter(flag -> !KubeadmDefaults.isIdentity(flag)).toList();
+    for (Flag flag : flags) {
+      if (!KubeadmDefaults.includes(flag) && !contains(section.get("extraArgs"), flag)) {
+        manualFlags.add(component + " --" + flag.name());
+      }
+    }
+    section.put("extraArgs", arguments(flags));
+    section.put("extraVolumes", volumes(pod.get()));
+  }
+
+  private static boolean contains(Object arguments, Flag flag) {
+    return arguments instanceof List<?> list
+        ? list.contains(argument(flag))
+        : flag.value().equals(mapping(arguments).get(flag.name()));
+  }
+
+  /** Arguments are a map up to v1beta3, and a list since v1beta4. */
+  private Object arguments(List<Flag> flags) {
+    if (machine.setting("apiVersion").matches(".*/v1beta[123]")) {
+      Map<String, String> byName = new LinkedHashMap<>();
+      flags.forEach(flag -> byName.put(flag.name(), flag.value()));
+      return byName;
+    }
+    return new ArrayList<>(flags.stream().map(KubeadmYaml::argument).toList());
+  }
+
+  private static Map<String, String> argument(Flag flag) {
+    return new TreeMap<>(Map.of("name", flag.name(), "value", flag.value()));
+  }
+
+  private static List<Map<String, Object>> volumes(StaticPod pod) {
+    Map<String, Map<String, Object>> byName = new LinkedHashMap<>();
+    for (Mount mount : pod.mounts()) {
+      if (!KubeadmDefaults.includes(mount)) {
+        // kubeadm mounts each volume only once.
+        String name = mount.name() + (byName.containsKey(mount.name()) ? "-" + byName.size() : "");
+        Map<String, Object> volume = new LinkedHashMap<>();
+        volume.put("name", name);
+        volume.put("hostPath", mount.hostPath());
+        volume.put("mountPath", mount.mountPath());
+        volume.put("readOnly", mount.readOnly());
+        // With a subPath, the type of a directory may now describe a file in it.
+        if (!mount.pathType().startsWith("Directory")) {
+          volume.put("pathType", mount.pathType());
+        }
+        byName.put(name, volume);
+      }
+    }
+    return new ArrayList<>(byName.values());
+  }
+
+  private static Map<String, Object> child(Map<String, Object> parent, String key) {
+    Map<String, Object> child = mapping(parent.get(key));
+    parent.put(key, child);
+    return child;
+  }
+
+  private static Map<String, Object> mapping(Object value) {
+    Map<String, Object> copy = new LinkedHashMap<>();
+    if (value instanceof Map<?, ?> map) {
+      map.forEach((key, item) -> copy.put(String.valueOf(key), item));
+    }
+    return copy;
+  }
+}
