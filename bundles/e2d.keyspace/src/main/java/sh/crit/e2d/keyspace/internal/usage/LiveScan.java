@@ -18,7 +18,7 @@ import sh.crit.e2d.spi.etcd.KeyRecord;
  * <p>If etcd compacts during a count, the keys that were changed meanwhile may be missing from it.
  * A value larger than a sixth of the heap ends the count with an error.
  */
-final class LiveScan {
+public final class LiveScan {
   private static final int SHARD_BITS = 8;
   private static final long FNV_PRIME = 0x100000001b3L;
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
@@ -38,7 +38,7 @@ final class LiveScan {
   private final Shard[] shards = new Shard[1 << SHARD_BITS];
   private final String prefix;
   private final long memory;
-  private final Sink sink;
+  private final ValueSink sink;
   private int firstShard;
   private int endShard;
   private long used;
@@ -49,24 +49,34 @@ final class LiveScan {
     void take(String key, KeyRecord record, boolean live);
   }
 
+  /** A sink that may also read the value. */
+  public interface ValueSink {
+    void take(String key, KeyRecord record, boolean live, DatabaseRecords.Value value)
+        throws E2dException;
+  }
+
   LiveScan(String prefix, long memory, Sink sink) {
+    this(prefix, memory, (key, record, live, value) -> sink.take(key, record, live));
+  }
+
+  public LiveScan(String prefix, long memory, ValueSink sink) {
     this.prefix = prefix;
     this.memory = memory;
     this.sink = sink;
     Arrays.setAll(shards, any -> new Shard());
   }
 
-  void read(DatabaseRecords records, long revision) throws E2dException {
+  public void read(DatabaseRecords records, long revision) throws E2dException {
     while (firstShard < shards.length) {
       endShard = shards.length;
-      records.newestFirst(0, revision, (record, value) -> take(record));
+      records.newestFirst(0, revision, this::take);
       while (firstShard < endShard) {
         shards[firstShard++].clear();
       }
     }
   }
 
-  private boolean take(KeyRecord record) {
+  private boolean take(KeyRecord record, DatabaseRecords.Value value) throws E2dException {
     work += RECORD_BYTES + record.size();
     if (work > WORK_BYTES) {
       work = 0;
@@ -84,7 +94,7 @@ final class LiveScan {
       boolean newest = record.version() == 1 ? !shard.contains(hash) : shard.add(hash);
       if (record.position().isBefore(shard.reached)) {
         shard.reached = record.position();
-        sink.take(key, record, newest && !record.deletion());
+        sink.take(key, record, newest && !record.deletion(), value);
       }
       while (used > memory && endShard > firstShard + 1) {
         shards[--endShard].clear();

@@ -2,6 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane.manifest;
 
 import java.io.ByteArrayInputStream;
 import java.util.List;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -23,6 +24,11 @@ import org.yaml.snakeyaml.resolver.Resolver;
 public final class YamlValue {
   private static final YamlValue ABSENT = new YamlValue(null);
 
+  /** The tree of a longer document may not fit in the heap. */
+  private static final int MAX_CHARACTERS = 128 << 10;
+
+  private static final int MAX_MERGE_DEPTH = 2;
+
   private final Node node;
 
   private YamlValue(Node node) {
@@ -32,6 +38,7 @@ public final class YamlValue {
   /** Returns the first mapping in a file, or an absent value if the file is invalid. */
   public static YamlValue parse(byte[] file) {
     LoaderOptions options = new LoaderOptions();
+    options.setCodePointLimit(MAX_CHARACTERS);
     StreamReader text = new StreamReader(new UnicodeReader(new ByteArrayInputStream(file)));
     try {
       Composer documents = new Composer(new ParserImpl(text, options), new Resolver(), options);
@@ -52,6 +59,23 @@ public final class YamlValue {
   }
 
   public YamlValue get(String key) {
+    return get(key, MAX_MERGE_DEPTH);
+  }
+
+  private YamlValue get(String key, int merges) {
+    YamlValue found = own(key);
+    if (found.isPresent() || merges == 0) {
+      return found;
+    }
+    YamlValue merged = own("<<");
+    return Stream.concat(Stream.of(merged), merged.items().stream())
+        .map(each -> each.get(key, merges - 1))
+        .filter(YamlValue::isPresent)
+        .findFirst()
+        .orElse(ABSENT);
+  }
+
+  private YamlValue own(String key) {
     YamlValue found = ABSENT;
     if (node instanceof MappingNode mapping) {
       for (NodeTuple entry : mapping.getValue()) {

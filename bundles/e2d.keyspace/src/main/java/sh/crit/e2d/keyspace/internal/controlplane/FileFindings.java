@@ -1,0 +1,39 @@
+package sh.crit.e2d.keyspace.internal.controlplane;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
+
+/** Collects the lines of a verification. Names in them may be forged, so each is made printable. */
+final class FileFindings {
+  private static final int MAX_LINES = 50;
+  private static final int MAX_LENGTH = 600;
+
+  private final Set<String> failures = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+
+  static String printable(String line) {
+    String start = line.length() > MAX_LENGTH ? line.substring(0, MAX_LENGTH) + "..." : line;
+    return start.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+  }
+
+  void fail(String line) {
+    failures.add(printable(line));
+  }
+
+  /** Reports a missing file, unless an earlier line already gives the reason. */
+  void missing(String path) {
+    String line = printable(path + " was not saved");
+    if (failures.stream().noneMatch(failure -> failure.startsWith(line))) {
+      fail(line);
+    }
+  }
+
+  void note(String line) {
+    notes.add(printable(line));
+  }
+
+  Verification result() {
+    return new Verification(failures.stream().limit(MAX_LINES).toList(), notes.stream().limit(MAX_LINES).toList());
+  }
+}
