@@ -97,7 +97,8 @@ final class ControlPlaneCollector {
     }
     layout.inputs().forEach(reader::require);
     layout.tokenKeys().forEach(reader::readIfPresent);
-    reader.readIfPresent(layout.certificatesDir(), auditLog(layout).or(ControlPlaneCollector::isLogOrBackup));
+    reader.readIfPresent(
+        layout.certificatesDir(), auditLog(layout).or(ControlPlaneCollector::isLogOrBackup));
   }
 
   private static void readRancher(HostFileReader reader, RancherLayout layout) {

@@ -27,10 +27,15 @@ final class EncryptionProviders {
   EncryptionProviders(String source, byte[] file) {
     this.source = source;
     for (YamlValue rule : YamlValue.parse(file).get("resources").items()) {
-      List<ProviderKey> own = rule.get("providers").items().stream()
-          .flatMap(provider -> keysOf(provider).stream()).limit((long) MAX_KEYS - keys.size()).toList();
-      Set<String> resources = rule.get("resources").texts().stream()
-          .map(name -> name.contains(".") ? name : name + ".").collect(Collectors.toSet());
+      List<ProviderKey> own =
+          rule.get("providers").items().stream()
+              .flatMap(provider -> keysOf(provider).stream())
+              .limit((long) MAX_KEYS - keys.size())
+              .toList();
+      Set<String> resources =
+          rule.get("resources").texts().stream()
+              .map(name -> name.contains(".") ? name : name + ".")
+              .collect(Collectors.toSet());
       keys.addAll(own);
       rules.add(new Rule(resources, own));
     }
@@ -49,13 +54,16 @@ final class EncryptionProviders {
     List<ProviderKey> found = new ArrayList<>();
     for (String type : List.of("aescbc", "aesgcm", "secretbox")) {
       for (YamlValue key : provider.get(type).get("keys").items()) {
-        found.add(new ProviderKey(type, "v1", key.get("name").text(), base64(key.get("secret").text())));
+        found.add(
+            new ProviderKey(type, "v1", key.get("name").text(), base64(key.get("secret").text())));
       }
     }
     YamlValue kms = provider.get("kms");
     if (kms.isPresent()) {
       String version = kms.get("apiVersion").text();
-      found.add(new ProviderKey("kms", version.isEmpty() ? "v1" : version, kms.get("name").text(), new byte[0]));
+      found.add(
+          new ProviderKey(
+              "kms", version.isEmpty() ? "v1" : version, kms.get("name").text(), new byte[0]));
     }
     if (provider.get(EncryptionSamples.IDENTITY).isPresent()) {
       found.add(ProviderKey.IDENTITY);
@@ -90,13 +98,16 @@ final class EncryptionProviders {
   }
 
   private List<ProviderKey> listedFor(String name) {
-    return rules.stream().filter(rule -> rule.resources().contains(name))
-        .flatMap(rule -> rule.keys().stream()).toList();
+    return rules.stream()
+        .filter(rule -> rule.resources().contains(name))
+        .flatMap(rule -> rule.keys().stream())
+        .toList();
   }
 
   /** Returns the plaintext of a stored value, unless its key is missing or in a KMS. */
   Optional<Bytes> read(String resource, Bytes value) {
     return Stream.concat(Stream.of(ProviderKey.IDENTITY), keysFor(resource).stream())
-        .flatMap(key -> key.decrypt(value).stream()).findFirst();
+        .flatMap(key -> key.decrypt(value).stream())
+        .findFirst();
   }
 }

@@ -82,7 +82,9 @@ final class EncryptionSamples {
   List<Bytes> heads(Group group) {
     Series series = groups.get(group);
     return Stream.concat(Stream.of(series.oldest, series.newest), series.selection.stream())
-        .map(Sample::head).distinct().toList();
+        .map(Sample::head)
+        .distinct()
+        .toList();
   }
 
   boolean isComplete() {

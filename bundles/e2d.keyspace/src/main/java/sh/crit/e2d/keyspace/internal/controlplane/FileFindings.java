@@ -34,6 +34,7 @@ final class FileFindings {
   }
 
   Verification result() {
-    return new Verification(failures.stream().limit(MAX_LINES).toList(), notes.stream().limit(MAX_LINES).toList());
+    return new Verification(
+        failures.stream().limit(MAX_LINES).toList(), notes.stream().limit(MAX_LINES).toList());
   }
 }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;

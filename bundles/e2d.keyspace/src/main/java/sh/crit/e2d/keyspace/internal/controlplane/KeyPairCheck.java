@@ -14,14 +14,19 @@ record KeyPairCheck(HostFileSet files, FileFindings findings) {
       }
       if (files.text(path).contains("ENCRYPTED")) {
         findings.note(path + " is encrypted and was not tested; keep its passphrase");
-      } else if (PemKeyMaterial.parse(files.bytes(path)).matches(PemKeyMaterial.parse(files.bytes(partner)))) {
+      } else if (PemKeyMaterial.parse(files.bytes(path))
+          .matches(PemKeyMaterial.parse(files.bytes(partner)))) {
         matching++;
       } else {
         findings.fail(path + " does not match " + partner);
       }
     }
     if (matching > 0) {
-      findings.note(HumanText.count(matching, "private key matches its certificate", "private keys match their certificates"));
+      findings.note(
+          HumanText.count(
+              matching,
+              "private key matches its certificate",
+              "private keys match their certificates"));
     }
   }
 }

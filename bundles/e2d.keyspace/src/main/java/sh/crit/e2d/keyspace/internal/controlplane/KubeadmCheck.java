@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.List;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
@@ -19,8 +20,11 @@ final class KubeadmCheck {
 
   void run(KubernetesState state, EncryptionProviders providers) {
     String config = state.entry(KubernetesState.KUBEADM_CONFIG, "ClusterConfiguration", providers);
-    boolean localEtcd = YamlValue.parse(config.getBytes(UTF_8)).get("etcd").get("local").isPresent();
-    KubeadmLayout.PODS.stream().filter(pod -> localEtcd || !pod.equals("etcd")).forEach(this::checkManifest);
+    boolean localEtcd =
+        YamlValue.parse(config.getBytes(UTF_8)).get("etcd").get("local").isPresent();
+    KubeadmLayout.PODS.stream()
+        .filter(pod -> localEtcd || !pod.equals("etcd"))
+        .forEach(this::checkManifest);
     layout.inputs().forEach(this::require);
     String directory = layout.certificatesDir();
     checkCa(directory + "/ca");
@@ -28,9 +32,12 @@ final class KubeadmCheck {
     if (localEtcd) {
       checkCa(directory + "/etcd/ca");
     }
-    checkTokenKey(layout.apiServerFile("service-account-signing-key-file").orElse(directory + "/sa.key"));
+    checkTokenKey(
+        layout.apiServerFile("service-account-signing-key-file").orElse(directory + "/sa.key"));
     if (files.has(directory + "/ca.crt")) {
-      checkClusterInfo(directory + "/ca.crt", state.entry(KubernetesState.CLUSTER_INFO, "kubeconfig", providers));
+      checkClusterInfo(
+          directory + "/ca.crt",
+          state.entry(KubernetesState.CLUSTER_INFO, "kubeconfig", providers));
     }
   }
 
@@ -55,7 +62,8 @@ final class KubeadmCheck {
     if (keys(name + ".crt").publicKeys().isEmpty()) {
       findings.fail(name + ".crt is not a valid certificate");
     } else if (!files.has(name + ".key")) {
-      findings.note(name + ".crt is an external CA, whose key is not in the backups; keep that key");
+      findings.note(
+          name + ".crt is an external CA, whose key is not in the backups; keep that key");
     }
   }
 
@@ -74,10 +82,13 @@ final class KubeadmCheck {
 
   /** Compares the public keys, because a CA that was renewed with its key is still trusted. */
   private void checkClusterInfo(String ca, String kubeconfig) {
-    List<SubjectPublicKeyInfo> published = YamlValue.parse(kubeconfig.getBytes(UTF_8)).get("clusters").items().stream()
-        .map(cluster -> cluster.get("cluster").get("certificate-authority-data").text())
-        .flatMap(data -> PemKeyMaterial.parse(EncryptionProviders.base64(data)).publicKeys().stream())
-        .toList();
+    List<SubjectPublicKeyInfo> published =
+        YamlValue.parse(kubeconfig.getBytes(UTF_8)).get("clusters").items().stream()
+            .map(cluster -> cluster.get("cluster").get("certificate-authority-data").text())
+            .flatMap(
+                data ->
+                    PemKeyMaterial.parse(EncryptionProviders.base64(data)).publicKeys().stream())
+            .toList();
     if (published.isEmpty()) {
       findings.note(ca + " was not compared with cluster-info, which is absent or unreadable");
     } else if (keys(ca).publicKeys().stream().anyMatch(published::contains)) {

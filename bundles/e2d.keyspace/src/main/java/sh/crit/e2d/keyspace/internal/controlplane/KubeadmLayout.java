@@ -21,7 +21,9 @@ record KubeadmLayout(HostFileSet files, String manifests) {
   /** Ignores manifests elsewhere in /etc/kubernetes, which are copies or were moved away. */
   static KubeadmLayout find(HostFileSet files) {
     List<String> directories =
-        files.paths().filter(path -> path.endsWith("/" + API_SERVER + ".yaml"))
+        files
+            .paths()
+            .filter(path -> path.endsWith("/" + API_SERVER + ".yaml"))
             .map(HostFileSet::parent)
             .filter(path -> path.equals(MANIFESTS) || !(path + "/").startsWith(HOME + "/"))
             .toList();
@@ -53,15 +55,20 @@ record KubeadmLayout(HostFileSet files, String manifests) {
 
   /** Returns the files that the pods' flags specify. The pods do not start without them. */
   List<String> inputs() {
-    return PODS.stream().flatMap(name -> pod(name).stream()).flatMap(KubeadmLayout::inputsOf).distinct().toList();
+    return PODS.stream()
+        .flatMap(name -> pod(name).stream())
+        .flatMap(KubeadmLayout::inputsOf)
+        .distinct()
+        .toList();
   }
 
   /** Returns the files whose keys verify service account tokens. */
   List<String> tokenKeys() {
-    List<String> paths = pod(API_SERVER).stream()
-        .flatMap(pod -> pod.values("service-account-key-file").stream().map(pod::onHost))
-        .flatMap(Optional::stream)
-        .toList();
+    List<String> paths =
+        pod(API_SERVER).stream()
+            .flatMap(pod -> pod.values("service-account-key-file").stream().map(pod::onHost))
+            .flatMap(Optional::stream)
+            .toList();
     return paths.isEmpty() ? List.of(certificatesDir() + "/sa.pub") : paths;
   }
 
@@ -70,9 +77,11 @@ record KubeadmLayout(HostFileSet files, String manifests) {
         .map(StaticPod.Flag::name)
         .filter(INPUT_FLAG.asMatchPredicate())
         // The value of --tls-sni-cert-key is CERTIFICATE,KEY[:DOMAINS].
-        .flatMap(name -> name.equals("tls-sni-cert-key")
-            ? pod.values(name).stream().flatMap(value -> Stream.of(value.split("[,:]", -1)))
-            : pod.flag(name).stream())
+        .flatMap(
+            name ->
+                name.equals("tls-sni-cert-key")
+                    ? pod.values(name).stream().flatMap(value -> Stream.of(value.split("[,:]", -1)))
+                    : pod.flag(name).stream())
         .flatMap(path -> pod.onHost(path).stream());
   }
 }

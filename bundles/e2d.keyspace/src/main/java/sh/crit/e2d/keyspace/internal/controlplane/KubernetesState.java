@@ -24,7 +24,8 @@ final class KubernetesState {
   static final String KUBEADM_CONFIG = "kube-system/kubeadm-config";
 
   private static final String KUBELET_CONFIG = "kube-system/kubelet-config";
-  private static final Set<String> CONFIG_MAPS = Set.of(CLUSTER_INFO, KUBEADM_CONFIG, KUBELET_CONFIG);
+  private static final Set<String> CONFIG_MAPS =
+      Set.of(CLUSTER_INFO, KUBEADM_CONFIG, KUBELET_CONFIG);
   private static final String API_SERVER_POD = "kube-system/kube-apiserver-";
   private static final Pattern BOOTSTRAP = Pattern.compile("/bootstrap/[0-9a-f]{12}");
   private static final long HASH_BYTES = 8 << 20;
@@ -51,13 +52,17 @@ final class KubernetesState {
   /** If several clusters share the database, reads the one with the default or shortest prefix. */
   static KubernetesState read(DatabaseRecords records) throws E2dException {
     RootFinder finder = new RootFinder();
-    records.oldestFirst(0, Long.MAX_VALUE, (record, value) -> {
-      finder.take(record.key(), value);
-      return !finder.hasDefault();
-    });
+    records.oldestFirst(
+        0,
+        Long.MAX_VALUE,
+        (record, value) -> {
+          finder.take(record.key(), value);
+          return !finder.hasDefault();
+        });
     List<String> roots = finder.roots().found();
     boolean usual = roots.isEmpty() || roots.contains(KubernetesKey.ROOT);
-    KubernetesState state = new KubernetesState(usual ? KubernetesKey.ROOT : roots.get(roots.size() - 1));
+    KubernetesState state =
+        new KubernetesState(usual ? KubernetesKey.ROOT : roots.get(roots.size() - 1));
     if (!roots.isEmpty()) {
       new LiveScan("/", HASH_BYTES, state::take).read(records, Long.MAX_VALUE);
     }
@@ -102,7 +107,8 @@ final class KubernetesState {
 
   private static boolean hasControlPlaneRole(Bytes node) {
     return Fields.of(node).map("metadata:1.labels:11").keySet().stream()
-        .anyMatch(label -> label.matches("node-role\\.kubernetes\\.io/(control-plane|master|etcd)"));
+        .anyMatch(
+            label -> label.matches("node-role\\.kubernetes\\.io/(control-plane|master|etcd)"));
   }
 
   String root() {
@@ -124,7 +130,8 @@ final class KubernetesState {
 
   /** Returns an entry of a ConfigMap, which is empty if it is absent or cannot be decrypted. */
   String entry(String configMap, String key, EncryptionProviders providers) {
-    return providers.read("configmaps", configMaps.getOrDefault(configMap, NOTHING))
+    return providers
+        .read("configmaps", configMaps.getOrDefault(configMap, NOTHING))
         .map(value -> Fields.of(value).map("data:2").get(key))
         .orElse("");
   }
@@ -138,7 +145,8 @@ final class KubernetesState {
 
   /** If the Node cannot be read, the name of the API server's mirror pod decides. */
   private boolean isControlPlane(String node, EncryptionProviders providers) {
-    return providers.read("nodes", nodes.get(node))
+    return providers
+        .read("nodes", nodes.get(node))
         .filter(value -> value.size() > 0)
         .map(KubernetesState::hasControlPlaneRole)
         .orElse(nodesWithApiServer.contains(node));

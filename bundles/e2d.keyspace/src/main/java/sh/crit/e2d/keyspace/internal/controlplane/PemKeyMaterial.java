@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.StringReader;
 import java.security.GeneralSecurityException;
@@ -52,7 +53,8 @@ record PemKeyMaterial(List<PrivateKeyInfo> privateKeys, List<SubjectPublicKeyInf
       return false;
     }
     PrivateKeyInfo key = privateKeys.get(0);
-    return other.privateKeys.contains(key) || other.publicKeys.stream().anyMatch(each -> verifies(each, key));
+    return other.privateKeys.contains(key)
+        || other.publicKeys.stream().anyMatch(each -> verifies(each, key));
   }
 
   private static boolean verifies(SubjectPublicKeyInfo publicKey, PrivateKeyInfo privateKey) {

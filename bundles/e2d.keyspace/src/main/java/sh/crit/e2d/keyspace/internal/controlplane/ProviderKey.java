@@ -2,6 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -23,7 +24,8 @@ import sh.crit.e2d.spi.etcd.Bytes;
  * that the first bytes of a value are enough. The backup's own checksum detects damage.
  */
 final class ProviderKey {
-  static final ProviderKey IDENTITY = new ProviderKey(EncryptionSamples.IDENTITY, "", "", new byte[0]);
+  static final ProviderKey IDENTITY =
+      new ProviderKey(EncryptionSamples.IDENTITY, "", "", new byte[0]);
 
   private static final int BLOCK = 16;
   private static final int GCM_NONCE = 12;
@@ -81,11 +83,12 @@ final class ProviderKey {
     }
     byte[] data = Arrays.copyOfRange(value.toArray(), prefix.length, value.size());
     try {
-      byte[] plain = switch (provider) {
-        case "aescbc" -> cbc(data);
-        case "aesgcm" -> gcm(data);
-        default -> secretbox(data);
-      };
+      byte[] plain =
+          switch (provider) {
+            case "aescbc" -> cbc(data);
+            case "aesgcm" -> gcm(data);
+            default -> secretbox(data);
+          };
       boolean fits = OBJECT.matcher(new String(plain, ISO_8859_1)).lookingAt();
       return fits ? Optional.of(Bytes.of(plain)) : Optional.empty();
     } catch (GeneralSecurityException | IllegalArgumentException e) {
@@ -94,7 +97,9 @@ final class ProviderKey {
   }
 
   private byte[] cbc(byte[] data) throws GeneralSecurityException {
-    byte[] plain = aes("AES/CBC/NoPadding", Arrays.copyOf(data, BLOCK)).doFinal(data, BLOCK, (data.length / BLOCK - 1) * BLOCK);
+    byte[] plain =
+        aes("AES/CBC/NoPadding", Arrays.copyOf(data, BLOCK))
+            .doFinal(data, BLOCK, (data.length / BLOCK - 1) * BLOCK);
     int padding = plain.length == 0 ? 0 : plain[plain.length - 1] & 0xff;
     return padding > BLOCK ? plain : Arrays.copyOf(plain, plain.length - padding);
   }
@@ -103,7 +108,8 @@ final class ProviderKey {
   private byte[] gcm(byte[] data) throws GeneralSecurityException {
     byte[] counter = Arrays.copyOf(Arrays.copyOf(data, GCM_NONCE), BLOCK);
     counter[BLOCK - 1] = 2;
-    return aes("AES/CTR/NoPadding", counter).doFinal(data, GCM_NONCE, data.length - GCM_NONCE - BLOCK);
+    return aes("AES/CTR/NoPadding", counter)
+        .doFinal(data, GCM_NONCE, data.length - GCM_NONCE - BLOCK);
   }
 
   private Cipher aes(String mode, byte[] iv) throws GeneralSecurityException {

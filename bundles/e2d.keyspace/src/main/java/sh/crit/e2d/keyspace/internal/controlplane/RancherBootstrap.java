@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.Optional;
@@ -28,18 +29,25 @@ final class RancherBootstrap {
    */
   static Optional<Fields> open(Map<String, Bytes> stored, String token) {
     String password = token.strip().replaceFirst("^K10([0-9a-f]*::)?[^:]*:", "");
-    Bytes value = stored.get("/bootstrap/" + Sha256.of(password.getBytes(UTF_8)).substring(0, HASH_DIGITS));
+    Bytes value =
+        stored.get("/bootstrap/" + Sha256.of(password.getBytes(UTF_8)).substring(0, HASH_DIGITS));
     if (value == null) {
       return Optional.empty();
     }
     String[] saltAndData = new String(value.toArray(), UTF_8).split(":", 2);
     byte[] data = EncryptionProviders.base64(saltAndData[saltAndData.length - 1]);
     try {
-      PBEKeySpec spec = new PBEKeySpec(password.toCharArray(), saltAndData[0].getBytes(UTF_8), ITERATIONS, 256);
-      byte[] key = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA1").generateSecret(spec).getEncoded();
+      PBEKeySpec spec =
+          new PBEKeySpec(password.toCharArray(), saltAndData[0].getBytes(UTF_8), ITERATIONS, 256);
+      byte[] key =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA1").generateSecret(spec).getEncoded();
       Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      cipher.init(Cipher.DECRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, data, 0, NONCE_BYTES));
-      return Optional.of(Fields.of(Bytes.of(cipher.doFinal(data, NONCE_BYTES, data.length - NONCE_BYTES))));
+      cipher.init(
+          Cipher.DECRYPT_MODE,
+          new SecretKeySpec(key, "AES"),
+          new GCMParameterSpec(128, data, 0, NONCE_BYTES));
+      return Optional.of(
+          Fields.of(Bytes.of(cipher.doFinal(data, NONCE_BYTES, data.length - NONCE_BYTES))));
     } catch (GeneralSecurityException | RuntimeException e) {
       return Optional.empty();
     }

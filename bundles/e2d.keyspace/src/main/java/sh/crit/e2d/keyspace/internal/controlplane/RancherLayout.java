@@ -17,7 +17,8 @@ record RancherLayout(HostFileSet files, String system) {
   }
 
   String token() {
-    String dataDir = values("data-dir").stream().reduce("/var/lib/rancher/" + system, (first, last) -> last);
+    String dataDir =
+        values("data-dir").stream().reduce("/var/lib/rancher/" + system, (first, last) -> last);
     return StaticPod.clean(dataDir + TOKEN);
   }
 

@@ -36,7 +36,8 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
   }
 
   @Override
-  public ControlPlanes.RestoreGuide guide(ControlPlaneFiles saved, Path snapshot, Path directory, Path etcdutl) {
+  public ControlPlanes.RestoreGuide guide(
+      ControlPlaneFiles saved, Path snapshot, Path directory, Path etcdutl) {
     return RestoreSteps.of(saved, facts(saved), snapshot, directory, etcdutl);
   }
 
@@ -48,9 +49,14 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
   private void checkAgainstData(ControlPlaneFiles saved, FileFindings findings) {
     HostFileSet files = new HostFileSet(saved.files());
     KubeadmLayout layout = KubeadmLayout.find(files);
-    Optional<String> prefix = layout.pod(KubeadmLayout.API_SERVER).flatMap(pod -> pod.flag("etcd-prefix"));
-    if (prefix.isPresent() && !StaticPod.clean(prefix.get()).equals(StaticPod.clean(state.root()))) {
-      findings.fail("the API server's --etcd-prefix is not " + KeyNames.quote(state.root()) + ", so the files cannot be tested");
+    Optional<String> prefix =
+        layout.pod(KubeadmLayout.API_SERVER).flatMap(pod -> pod.flag("etcd-prefix"));
+    if (prefix.isPresent()
+        && !StaticPod.clean(prefix.get()).equals(StaticPod.clean(state.root()))) {
+      findings.fail(
+          "the API server's --etcd-prefix is not "
+              + KeyNames.quote(state.root())
+              + ", so the files cannot be tested");
       return;
     }
     EncryptionProviders providers = providers(saved);
@@ -59,8 +65,9 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
     } else if (!saved.system().isEmpty() || state.hasConfigMap(KubernetesState.KUBEADM_CONFIG)) {
       new KubeadmCheck(layout, findings).run(state, providers);
     } else {
-      findings.note("e2d does not know which files this Kubernetes distribution needs; keep its CAs"
-          + " and service account key, or the machine configuration of Talos");
+      findings.note(
+          "e2d does not know which files this Kubernetes distribution needs; keep its CAs"
+              + " and service account key, or the machine configuration of Talos");
     }
     new EncryptionCheck(providers, findings).run(state.samples());
   }
@@ -97,9 +104,13 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
     HostFileSet files = new HostFileSet(saved.files());
     KubeadmLayout layout = KubeadmLayout.find(files);
     if (!isRancher(saved) && layout.pod(KubeadmLayout.API_SERVER).isPresent()) {
-      return layout.apiServerFile(KubeadmLayout.ENCRYPTION_FLAG).flatMap(path -> read(files, path)).orElse(EncryptionProviders.NONE);
+      return layout
+          .apiServerFile(KubeadmLayout.ENCRYPTION_FLAG)
+          .flatMap(path -> read(files, path))
+          .orElse(EncryptionProviders.NONE);
     }
-    return new RancherLayout(files, saved.system()).encryptionConfig()
+    return new RancherLayout(files, saved.system())
+        .encryptionConfig()
         .flatMap(path -> read(files, path))
         .or(() -> bootstrap(files).flatMap(RancherBootstrap::providers))
         .or(() -> findByKind(files))
@@ -107,11 +118,16 @@ record StateInspection(KubernetesState state) implements ControlPlanes.Inspectio
   }
 
   private static Optional<EncryptionProviders> findByKind(HostFileSet files) {
-    return files.paths().filter(path -> ENCRYPTION_KIND.matcher(files.text(path)).find())
-        .findFirst().flatMap(path -> read(files, path));
+    return files
+        .paths()
+        .filter(path -> ENCRYPTION_KIND.matcher(files.text(path)).find())
+        .findFirst()
+        .flatMap(path -> read(files, path));
   }
 
   private static Optional<EncryptionProviders> read(HostFileSet files, String path) {
-    return files.has(path) ? Optional.of(new EncryptionProviders(path, files.bytes(path))) : Optional.empty();
+    return files.has(path)
+        ? Optional.of(new EncryptionProviders(path, files.bytes(path)))
+        : Optional.empty();
   }
 }

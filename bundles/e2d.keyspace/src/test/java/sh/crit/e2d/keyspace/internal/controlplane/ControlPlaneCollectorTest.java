@@ -3,6 +3,7 @@ package sh.crit.e2d.keyspace.internal.controlplane;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +28,21 @@ class ControlPlaneCollectorTest {
     machine.installKubeadm("/opt/pki");
     machine.write("/etc/kubernetes/manifests/etcd-backup.yaml", "a static pod");
     ControlPlaneFiles before = machine.collect("kubeadm");
-    assertSaved(before, "opt/pki/sa.key", "srv/keys/encryption.yaml", "etc/kubernetes/manifests/etcd-backup.yaml");
-    for (String name : List.of("tmp/a/db", "a.log", "a.log.1", "pki.bak/ca.key", "etcd-backups/a", "admin.conf.12.2026-01-01@10:00:00~", "audit/events.json", "audit/events-2026-01-01T10-00-00.000.json")) {
+    assertSaved(
+        before,
+        "opt/pki/sa.key",
+        "srv/keys/encryption.yaml",
+        "etc/kubernetes/manifests/etcd-backup.yaml");
+    for (String name :
+        List.of(
+            "tmp/a/db",
+            "a.log",
+            "a.log.1",
+            "pki.bak/ca.key",
+            "etcd-backups/a",
+            "admin.conf.12.2026-01-01@10:00:00~",
+            "audit/events.json",
+            "audit/events-2026-01-01T10-00-00.000.json")) {
       machine.write("/etc/kubernetes/" + name, "x");
     }
     assertEquals(before, machine.collect("/etc/kubernetes/manifests/etcd.yaml"));
@@ -51,13 +65,18 @@ class ControlPlaneCollectorTest {
     Files.createSymbolicLink(machine.at("/etc/kubernetes/dangling"), Path.of("none"));
     ControlPlaneFiles saved = machine.collect("/etc/etcd.env");
     assertEquals("kubespray", saved.system());
-    assertSaved(saved, "etc/kubernetes/pki/ca.key", "etc/kubernetes/ssl/ca.key", "etc/ssl/etcd/ssl/ca.pem");
+    assertSaved(
+        saved, "etc/kubernetes/pki/ca.key", "etc/kubernetes/ssl/ca.key", "etc/ssl/etcd/ssl/ca.pem");
   }
 
   @Test
   void readsTheTokenFromTheLastDataDir() throws IOException {
-    machine.write("/etc/rancher/rke2/config.yaml", "data-dir: /first\nkube-apiserver-arg: encryption-provider-config=/enc");
-    machine.write("/etc/rancher/rke2/config.yaml.d/50.yaml", "{\n\t\"data-dir\":\t\"/data/\",\n\t\"kube-apiserver-arg+\":[\"v=2\"]}");
+    machine.write(
+        "/etc/rancher/rke2/config.yaml",
+        "data-dir: /first\nkube-apiserver-arg: encryption-provider-config=/enc");
+    machine.write(
+        "/etc/rancher/rke2/config.yaml.d/50.yaml",
+        "{\n\t\"data-dir\":\t\"/data/\",\n\t\"kube-apiserver-arg+\":[\"v=2\"]}");
     machine.write("/data/server/token", "x");
     machine.write("/enc", "x");
     assertSaved(machine.collect("RKE2"), "data/server/token", "enc");
@@ -68,12 +87,21 @@ class ControlPlaneCollectorTest {
   void savesOnlyTheExtraPathsOfAPlainEtcd() throws IOException, InterruptedException {
     machine.write("/app/a.log", "x");
     machine.write("/app/line\nbreak", "x");
-    assertEquals(0, new ProcessBuilder("mkfifo", machine.at("/app/fifo").toString(), machine.at("/fifo").toString()).start().waitFor());
+    assertEquals(
+        0,
+        new ProcessBuilder(
+                "mkfifo", machine.at("/app/fifo").toString(), machine.at("/fifo").toString())
+            .start()
+            .waitFor());
     ControlPlaneFiles saved = machine.collect("systemd", "/app", "/fifo", "/none");
     assertEquals("", saved.system());
     assertEquals(Set.of("app/a.log"), saved.files().keySet());
-    assertEquals(List.of("/app/line?break was not saved: its name has an unsupported character", "/fifo was not saved: it is not a regular file",
-        "/none was not saved: it does not exist, or is not mounted in the companion's pod"), saved.problems());
+    assertEquals(
+        List.of(
+            "/app/line?break was not saved: its name has an unsupported character",
+            "/fifo was not saved: it is not a regular file",
+            "/none was not saved: it does not exist, or is not mounted in the companion's pod"),
+        saved.problems());
   }
 
   @Test
@@ -82,7 +110,11 @@ class ControlPlaneCollectorTest {
     for (int i = 10; i <= 26; i++) {
       machine.write("/etc/kubernetes/" + i, "x".repeat((1 << 20) + (i == 10 ? 1 : 0)));
     }
-    assertEquals(List.of("/etc/kubernetes/10 was not saved: it is larger than 1 MiB", "/etc/kubernetes/26 was not saved: the files are larger than 16 MiB in total"), machine.collect("kubeadm").problems());
+    assertEquals(
+        List.of(
+            "/etc/kubernetes/10 was not saved: it is larger than 1 MiB",
+            "/etc/kubernetes/26 was not saved: the files are larger than 16 MiB in total"),
+        machine.collect("kubeadm").problems());
   }
 
   @Test
@@ -90,7 +122,9 @@ class ControlPlaneCollectorTest {
     for (int i = 1000; i <= 3000; i++) {
       machine.write("/app/" + i, "");
     }
-    assertEquals(List.of("/app/3000 was not saved: there are more than 2,000 files"), machine.collect("", "/app").problems());
+    assertEquals(
+        List.of("/app/3000 was not saved: there are more than 2,000 files"),
+        machine.collect("", "/app").problems());
   }
 
   @Test
@@ -102,6 +136,7 @@ class ControlPlaneCollectorTest {
 
   private static void assertSaved(ControlPlaneFiles saved, String... names) {
     assertEquals(List.of(), saved.problems());
-    assertTrue(saved.files().keySet().containsAll(List.of(names)), saved.files().keySet().toString());
+    assertTrue(
+        saved.files().keySet().containsAll(List.of(names)), saved.files().keySet().toString());
   }
 }

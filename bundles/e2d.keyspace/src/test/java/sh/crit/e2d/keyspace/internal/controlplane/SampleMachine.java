@@ -1,6 +1,7 @@
 package sh.crit.e2d.keyspace.internal.controlplane;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,7 +16,8 @@ final class SampleMachine {
   static final String ENCRYPTION = "/srv/keys/encryption.yaml";
   static final String PKI = "/etc/kubernetes/pki";
 
-  private static final String MANIFEST = """
+  private static final String MANIFEST =
+      """
       metadata: {name: kube-apiserver}
       spec:
         containers:
@@ -57,7 +59,9 @@ final class SampleMachine {
     }
     write(API_SERVER, "\ufeff" + MANIFEST.formatted(pki).replace("\n", "\r\n"));
     write(ENCRYPTION, resource("encryption.yaml"));
-    for (String name : List.of("ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")) {
+    for (String name :
+        List.of(
+            "ca.crt", "ca.key", "front-proxy-ca.crt", "front-proxy-ca.key", "sa.key", "sa.pub")) {
       write(pki + "/" + name, resource("pki/" + name));
     }
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,15 +55,25 @@ class StateInspectionTest {
 
   @Test
   void decryptsWhatTheApiServerWrote() throws E2dException {
-    assertPasses("kubeadm", "key1 (aescbc) decrypts «priorityclasses», «secrets»", "(secretbox) decrypts «configmaps»", "key3 (aesgcm) decrypts «apiservices», «nodes», «servicecidrs»",
-        "is the CA that cluster-info publishes", "service account key matches", "2 private keys match");
-    assertEquals(new ClusterFacts("kind: ClusterConfiguration", "kind: KubeletConfiguration", List.of("cp1")), inspect().facts(machine.collect("kubeadm")));
+    assertPasses(
+        "kubeadm",
+        "key1 (aescbc) decrypts «priorityclasses», «secrets»",
+        "(secretbox) decrypts «configmaps»",
+        "key3 (aesgcm) decrypts «apiservices», «nodes», «servicecidrs»",
+        "is the CA that cluster-info publishes",
+        "service account key matches",
+        "2 private keys match");
+    assertEquals(
+        new ClusterFacts(
+            "kind: ClusterConfiguration", "kind: KubeletConfiguration", List.of("cp1")),
+        inspect().facts(machine.collect("kubeadm")));
   }
 
   @Test
   void namesAMissingKeyUntilItsLastObjectIsGone() throws Exception {
     machine.edit(ENCRYPTION, "key1", "key2");
-    assertFails("kubeadm", "the encryption key key1 (aescbc) for «secrets» is missing from " + ENCRYPTION);
+    assertFails(
+        "kubeadm", "the encryption key key1 (aescbc) for «secrets» is missing from " + ENCRYPTION);
     etcd.delete(SECRET);
     assertPasses("kubeadm");
   }
@@ -73,13 +84,17 @@ class StateInspectionTest {
     etcd.put(SECRET + "2", objects.get("/registry/priorityclasses/system-node-critical"));
     etcd.put(SECRET + "3", objects.get(SECRET));
     assertFails("kubeadm", "does not decrypt all «secrets»");
-    machine.edit(ENCRYPTION, "\\[\\{", "[{<<: {name: key1}, secret: " + RealEtcd.base64("a short test key") + "}, {");
+    machine.edit(
+        ENCRYPTION,
+        "\\[\\{",
+        "[{<<: {name: key1}, secret: " + RealEtcd.base64("a short test key") + "}, {");
     assertPasses("kubeadm");
   }
 
   @Test
   void rejectsWrongSecretsOfEachProvider() throws Exception {
-    machine.write(ENCRYPTION, SampleMachine.resource("encryption.yaml").replace("secret: d", "secret: e"));
+    machine.write(
+        ENCRYPTION, SampleMachine.resource("encryption.yaml").replace("secret: d", "secret: e"));
     assertFails("kubeadm", "(aescbc) in", "(aesgcm) in", "(secretbox) in");
   }
 
@@ -88,7 +103,8 @@ class StateInspectionTest {
     etcd.put(SECRET, "k8s\0".getBytes(UTF_8));
     etcd.put(SECRET + "2", "k8s:enc:kms:v2:vault:data".getBytes(UTF_8));
     assertFails("kubeadm", "no identity provider", "vault (kms) for «secrets» is missing");
-    machine.edit(ENCRYPTION, "- aescbc.*", "- kms: {apiVersion: v2, name: vault}\n  - identity: {}");
+    machine.edit(
+        ENCRYPTION, "- aescbc.*", "- kms: {apiVersion: v2, name: vault}\n  - identity: {}");
     assertPasses("kubeadm", "vault (kms) for «secrets» is in a KMS");
   }
 
@@ -118,7 +134,9 @@ class StateInspectionTest {
     Files.delete(machine.at(PKI + "/ca.crt"));
     Files.delete(machine.at(PKI + "/sa.key"));
     assertFails("kubeadm", "ca.crt was not saved: ", "sa.key was not saved");
-    assertEquals(SampleMachine.API_SERVER + " was not saved", inspect().verify(machine.collect("")).failures().get(0));
+    assertEquals(
+        SampleMachine.API_SERVER + " was not saved",
+        inspect().verify(machine.collect("")).failures().get(0));
   }
 
   @Test
@@ -136,7 +154,8 @@ class StateInspectionTest {
     clear();
     etcd.putMany("/service/a/", 3);
     assertFalse(inspect().isKubernetes());
-    assertEquals(new Verification(List.of(), List.of()), inspect().verify(machine.collect("", "/srv")));
+    assertEquals(
+        new Verification(List.of(), List.of()), inspect().verify(machine.collect("", "/srv")));
     assertEquals(1, inspect().verify(machine.collect("", "/none")).failures().size());
   }
 
@@ -149,7 +168,9 @@ class StateInspectionTest {
     }
     List<Bytes> heads = samples.heads(new EncryptionSamples.Group("secrets", key));
     assertEquals(2 + 100_000 / 16, heads.size());
-    assertEquals(List.of(Bytes.of("k8s:enc:" + key + ":1"), Bytes.of("k8s:enc:" + key + ":100001")), heads.subList(0, 2));
+    assertEquals(
+        List.of(Bytes.of("k8s:enc:" + key + ":1"), Bytes.of("k8s:enc:" + key + ":100001")),
+        heads.subList(0, 2));
   }
 
   private static void clear() {
@@ -157,7 +178,10 @@ class StateInspectionTest {
   }
 
   private static Map<String, byte[]> objects(String file) throws IOException {
-    return SampleMachine.resource(file).lines().filter(line -> line.startsWith("/")).map(line -> line.split(" ", 2))
+    return SampleMachine.resource(file)
+        .lines()
+        .filter(line -> line.startsWith("/"))
+        .map(line -> line.split(" ", 2))
         .collect(Collectors.toMap(pair -> pair[0], pair -> Base64.getDecoder().decode(pair[1])));
   }
 
