@@ -22,7 +22,7 @@ groups:
           summary: "a check of health fails on {{ $labels.instance }}; see e2d health"
       - alert: E2dMembersMissing
         expr: >-
-          sum by (instance) (e2d_members_by_status{job="e2d", status="HEALTHY"})
+          sum by (instance) (e2d_members_by_status{job="e2d", status=~"HEALTHY|UNKNOWN"})
           < on (instance) e2d_required_members{job="e2d"}
         for: 10m
         labels: {severity: warning}

@@ -7,10 +7,16 @@ function isMember(node) {
   return node.role !== "spare" && node.role !== "unknown";
 }
 
+/** Whether it is a member that a companion has no way to ask. */
+function isUnchecked(node) {
+  return node.heard && !node.state && !node.etcd;
+}
+
 /** Its condition in words, and how grave that is. */
 function condition(node) {
   if (node.sick) return ["sick", node.etcd ? "troubled" : "down"];
   if (!isMember(node)) return [node.state.toLowerCase(), "idle"];
+  if (isUnchecked(node)) return ["not checked", "idle"];
   if (!node.etcd) return [node.heard ? "etcd does not answer" : "silent", "down"];
   if (!node.heard) return ["e2d does not answer", "troubled"];
   if (node.paused) return ["paused", "troubled"];
@@ -70,7 +76,7 @@ function card(node) {
 }
 
 function lag(node) {
-  if (!node.etcd) return "no contact";
+  if (!node.etcd) return isUnchecked(node) ? "not checked" : "no contact";
   if (node.etcd.behind === undefined) return "follows";
   return node.etcd.behind === 0 ? "up to date" : `${count(node.etcd.behind, "revision")} behind`;
 }
@@ -79,7 +85,7 @@ function picture(nodes) {
   const leader = nodes.find((node) => node.role === "leader");
   const followers = nodes.filter((node) => node !== leader && isMember(node));
   const others = nodes.filter((node) => !isMember(node));
-  const link = (node) => leader && el("p", { class: node.etcd ? "link" : "link broken" }, el("span", {}, lag(node)));
+  const link = (node) => leader && el("p", { class: node.etcd || isUnchecked(node) ? "link" : "link broken" }, el("span", {}, lag(node)));
   return [
     el(
       "div",

@@ -107,6 +107,8 @@ public record MemberView(
     UNREACHABLE,
     UNSTARTED,
     /** It has an ailment that impairs it. */
-    SICK
+    SICK,
+    /** It serves clients only on its own machine, so a companion elsewhere cannot ask it. */
+    UNKNOWN
   }
 }

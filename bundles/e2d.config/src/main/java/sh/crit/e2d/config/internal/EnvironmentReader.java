@@ -42,6 +42,7 @@ public final class EnvironmentReader {
           "E2D_CONFIG_ARGS",
           "E2D_ETCD_DIR",
           "E2D_ETCD_MIRROR",
+          "E2D_LATEST_ETCD_DIR",
           "E2D_NEWER_ETCD_DIR",
           "E2D_HOME",
           "E2D_JAVA",

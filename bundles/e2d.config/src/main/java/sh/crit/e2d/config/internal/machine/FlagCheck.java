@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.common.etcd.EtcdTrial;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
@@ -66,7 +67,8 @@ public final class FlagCheck {
               problems.warn(
                   origin, each + "; remove it if the cluster or its backup has that version"));
     } else if (!complaints.isEmpty()) {
-      problems.error(origin, complaints.get(complaints.size() - 1) + "; correct or remove it");
+      problems.error(
+          origin, complaints.get(DefaultEtcd.indexIn(candidates)) + "; correct or remove it");
     }
   }
 
@@ -107,6 +109,8 @@ public final class FlagCheck {
   private Optional<String> refusal(Path binary) {
     List<String> flags =
         configuration.get(Keys.ETCD_FLAGS).entrySet().stream()
+            // A trial would bind the ports of the etcd that a companion must leave alone.
+            .filter(flag -> !configuration.isCompanion() || !flag.getKey().startsWith("listen-"))
             .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
             .toList();
     Certificates tls = configuration.certificates();

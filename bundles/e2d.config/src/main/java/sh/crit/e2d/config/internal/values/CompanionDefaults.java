@@ -24,7 +24,7 @@ final class CompanionDefaults {
 
   /** The flags of etcd that its clients have to know. */
   private static final List<String> LIMITS =
-      List.of("quota-backend-bytes", "max-request-bytes", "max-txn-ops");
+      List.of("quota-backend-bytes", "max-request-bytes", "max-txn-ops", "listen-client-http-urls");
 
   private final ValueParser values;
   private ValueOrigin origin = new ValueOrigin("default", 0, "of a companion");

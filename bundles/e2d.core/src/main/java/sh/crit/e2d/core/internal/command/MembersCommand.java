@@ -45,7 +45,7 @@ public final class MembersCommand implements Command {
     return new CommandResult<>(
         appliance.members(),
         MembersCommand::text,
-        all -> all.stream().allMatch(each -> each.status() == Status.HEALTHY));
+        all -> all.stream().noneMatch(each -> isProblem(each.status())));
   }
 
   public static String text(List<MemberView> members, TextLayout screen) {
@@ -83,8 +83,12 @@ public final class MembersCommand implements Command {
         member.zone());
   }
 
+  private static boolean isProblem(Status status) {
+    return status != Status.HEALTHY && status != Status.UNKNOWN;
+  }
+
   private static TextStyle tone(Status status, Optional<Stance> held) {
-    if (status != Status.HEALTHY) {
+    if (isProblem(status)) {
       return TextStyle.BAD;
     }
     return held.isPresent() ? TextStyle.WARN : TextStyle.PLAIN;

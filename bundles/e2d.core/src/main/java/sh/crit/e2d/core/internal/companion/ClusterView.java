@@ -48,14 +48,17 @@ record ClusterView(
   /** The peer URL of the source, or else of the member that has answered last. */
   String peerUrl() {
     return last.stream()
-        .flatMap(
-            all ->
-                all.members().stream()
-                    .filter(
-                        member -> member.isServedAt(source.isEmpty() ? all.endpoint() : source)))
+        .flatMap(all -> all.members().stream().filter(member -> isSource(member, all)))
         .flatMap(member -> member.peerUrls().stream())
         .findFirst()
         .orElse("");
+  }
+
+  /** Prefers the ID, because all members may have the same client URL. */
+  private boolean isSource(Member member, ClusterReading cluster) {
+    return own()
+        .map(status -> status.memberId() == member.id())
+        .orElseGet(() -> member.isServedAt(cluster.endpoint()));
   }
 
   /** The alarms for which etcd takes no writes, with what its owner can do. */

@@ -101,7 +101,10 @@ public final class CompanionAppliance implements Appliance {
   public synchronized void look() {
     ClusterView view = tracker.look();
     List<MemberView> members =
-        view.current().map(all -> memberReport.of(all, any -> Optional.empty())).orElse(List.of());
+        view.current()
+            .map(all -> memberReport.of(all, any -> Optional.empty()))
+            .map(all -> LoopbackMembers.mark(all, view.answers()))
+            .orElse(List.of());
     // Every election leaves members without a leader for a moment.
     List<Ailment> lasting =
         view.leaderless().stream().filter(round.view().leaderless()::contains).toList();

@@ -145,7 +145,10 @@ public final class MemberReport {
   public static Optional<String> unreachable(List<MemberView> members, boolean cutOff) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    List<MemberView> silent = voters.stream().filter(m -> !m.answers()).toList();
+    List<MemberView> silent =
+        voters.stream()
+            .filter(m -> !m.answers() && m.status() != MemberView.Status.UNKNOWN)
+            .toList();
     long answering = (long) voters.size() - silent.size();
     return silent.isEmpty()
         ? Optional.empty()

@@ -56,7 +56,11 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     String leader =
         latest
             .map(answer -> HexId.format(answer.leaderId()))
-            .filter(id -> answers.containsKey(id) && answers.get(id).leaderId() != 0)
+            .filter(
+                id ->
+                    answers.containsKey(id)
+                        ? answers.get(id).leaderId() != 0
+                        : isUnchecked(id, sample.status()))
             .orElse("");
     List<NodeCard> nodes = new ArrayList<>();
     for (MemberView member : sample.members()) {
@@ -74,6 +78,12 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     nodes.sort(Comparator.comparing(NodeCard::name));
     return new ClusterState(
         sample.status(), nodes, leader.isEmpty() ? 0 : latest.orElseThrow().term());
+  }
+
+  /** A status lists members only while there is a quorum. */
+  private static boolean isUnchecked(String id, StatusView status) {
+    return status.members().stream()
+        .anyMatch(each -> each.id().equals(id) && each.status() == MemberView.Status.UNKNOWN);
   }
 
   private static Optional<Peer> at(String peerUrl, List<Peer> peers) {
@@ -139,14 +149,16 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
   /** A member that somebody else runs has no node. That which is read shows this node's report. */
   private static NodeCard foreign(
       MemberView member, String role, NodeCard.Figures figures, StatusView status, NodeReport own) {
+    NodeStatus state = figures == null ? NodeStatus.DEGRADED : NodeStatus.RUNNING;
+    boolean unchecked = isUnchecked(member.id(), status);
     return new NodeCard(
         member.name().isEmpty() ? member.peerUrl() : member.name(),
         member.clientUrl(),
         role,
         false,
         true,
-        figures == null ? NodeStatus.DEGRADED : NodeStatus.RUNNING,
-        "",
+        unchecked ? null : state,
+        unchecked ? "It serves clients only on its own machine." : "",
         false,
         figures,
         isSame(member.peerUrl(), status.peerUrl()) ? own : NodeReport.NONE);
@@ -254,9 +266,12 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
 
   /** A voter that this node does not reach may serve all the same; then its own node says so. */
   boolean hasMajority() {
-    List<NodeCard> alive =
-        where(node -> node.isVoter() && (node.answers() || node.state() == NodeStatus.RUNNING));
+    List<NodeCard> alive = where(node -> node.isVoter() && mayServe(node));
     return alive.size() * 2 > where(NodeCard::isVoter).size();
+  }
+
+  private static boolean mayServe(NodeCard node) {
+    return node.answers() || node.state() == NodeStatus.RUNNING || node.isUnchecked();
   }
 
   boolean isCompanion() {

@@ -73,7 +73,7 @@ final class Diagnosis {
   }
 
   private boolean isLostWithoutCause(NodeCard node) {
-    return node.isVoter() && !node.answers() && !cluster.isSick(node);
+    return node.isVoter() && !node.answers() && !node.isUnchecked() && !cluster.isSick(node);
   }
 
   /** This is advice and no trouble of its own, because a sick member may answer now and then. */
@@ -109,6 +109,12 @@ final class Diagnosis {
   }
 
   private Headline fine() {
+    List<NodeCard> unchecked = cluster.where(NodeCard::isUnchecked);
+    if (!unchecked.isEmpty()) {
+      return Headline.fine(
+          "the cluster has a quorum, and %s leads; %s cannot be checked from this machine"
+              .formatted(leader(), names(unchecked)));
+    }
     String serving =
         voters.size() == 1
             ? "the only member, " + leader() + ", serves"

@@ -10,7 +10,7 @@ import sh.crit.e2d.api.model.NodeStatus;
  *     while no members are known
  * @param self whether it serves this page
  * @param heard whether its appliance is alive
- * @param state what that does; null unless it is heard
+ * @param state what that does; null unless it is heard, and for a member that cannot be asked
  * @param reason why
  * @param paused whether it only observes
  * @param etcd null unless its etcd answers
@@ -48,6 +48,11 @@ record NodeCard(
 
   boolean answers() {
     return etcd != null;
+  }
+
+  /** Whether it is a member that a companion has no way to ask. */
+  boolean isUnchecked() {
+    return heard && state == null && etcd == null;
   }
 
   /** The same with a pointer to the node in the place of each of its texts. */

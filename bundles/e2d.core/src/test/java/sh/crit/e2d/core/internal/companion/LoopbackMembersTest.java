@@ -1,0 +1,75 @@
+package sh.crit.e2d.core.internal.companion;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.core.internal.BenchEtcds;
+import sh.crit.e2d.core.internal.service.MemberReport;
+import sh.crit.e2d.core.internal.service.Stragglers;
+
+class LoopbackMembersTest {
+  @ParameterizedTest
+  @CsvSource({
+    "https://127.0.0.1:2379, https://127.0.0.1:2379, UNKNOWN",
+    "https://127.0.0.1:2379, https://localhost:2379, UNKNOWN",
+    "https://[::1]:2379, https://[::1]:2379, UNKNOWN",
+    "https://m2:2379, https://m2:2379, UNREACHABLE"
+  })
+  void membersThatShareALoopbackUrlAreNotReportedAsDown(
+      String advertised, String configured, MemberView.Status others, @TempDir Path dir) {
+    SecondMember etcds = new SecondMember(advertised);
+    ClusterTracker tracker =
+        new ClusterTracker(
+            etcds, List.of(configured), dir.resolve("members"), InstantSource.system());
+    tracker.look();
+    ClusterView view = tracker.look();
+    List<MemberView> asked =
+        new MemberReport(etcds, new Stragglers(""), () -> 0)
+            .of(view.current().orElseThrow(), any -> Optional.empty());
+    List<MemberView> members = LoopbackMembers.mark(asked, view.answers());
+
+    assertEquals(
+        List.of(others, MemberView.Status.HEALTHY, others),
+        members.stream().map(MemberView::status).toList());
+    assertEquals(
+        others == MemberView.Status.UNKNOWN, MemberReport.unreachable(members, false).isEmpty());
+    assertEquals("https://m2:2380", view.peerUrl());
+    assertEquals(List.of(), view.warnings());
+  }
+
+  /** The second of three members answers at every URL. */
+  private static final class SecondMember extends BenchEtcds {
+    private final List<Member> listed;
+
+    SecondMember(String url) {
+      listed =
+          LongStream.of(1, 2, 3)
+              .mapToObj(
+                  id ->
+                      new Member(
+                          id, "m" + id, List.of("https://m" + id + ":2380"), List.of(url), false))
+              .toList();
+    }
+
+    @Override
+    public MemberStatus status(String url, Duration deadline) {
+      return new MemberStatus(7, 2, 3, 2, 1, 10, 1, false, "3.7.0");
+    }
+
+    @Override
+    public ClusterReading read(List<String> urls, Duration deadline) {
+      return new ClusterReading(7, listed, 3, 2, 10, urls.get(0));
+    }
+  }
+}
