@@ -93,6 +93,7 @@ public final class ConfigAdminProperties {
   private void putCompanion(Configuration from) {
     Optional<Path> database =
         from.get(Keys.COMPANION_ETCD_DATA_DIR).map(dir -> new NodeFiles(dir).database());
+    put(Pid.COMPANION, "database", database);
     put(Pid.KEYSPACE, "database", database);
     put(Pid.SNAPSHOT, "database", database);
     put(Pid.SNAPSHOT, "companion", true);

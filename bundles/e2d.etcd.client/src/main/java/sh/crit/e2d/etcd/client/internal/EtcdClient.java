@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.client.internal;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -150,6 +151,10 @@ public final class EtcdClient implements AutoCloseable {
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
   EtcdLock lock() {
     return new LockClient(channels, any);
+  }
+
+  EtcdLock companionLock(InstantSource clock) {
+    return new CompanionLock(lock(), new AnyMember(channels, List.of()), clock);
   }
 
   /** Returns the client for the users of an etcd with these flags; as {@link #content}. */

@@ -2,6 +2,7 @@ package sh.crit.e2d.etcd.client.internal;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -53,6 +54,8 @@ public final class EtcdClusterComponent {
       register(context, EtcdStandby.class, client.standby(Duration.ofSeconds(3)));
       register(context, WarningSource.class, client::warnings);
       register(context, EtcdLock.class, client.lock());
+    } else {
+      register(context, EtcdLock.class, client.companionLock(InstantSource.system()));
     }
     register(context, EtcdCluster.class, client.cluster());
     if (Boolean.parseBoolean(context.getProperty("e2d.join.likely"))) {
