@@ -267,7 +267,7 @@ KillMode=process
 END
   cat >$units/kubelet.service <<END
 [Service]
-Environment=XDG_CACHE_HOME=${programs%/e2d/*}
+Environment=XDG_CACHE_HOME=${programs%/e2d/*} APPLIANCE=${APPLIANCE:-}
 ExecStart=${call[*]} run_kubelet
 StandardOutput=append:/var/log/kubelet.log
 Restart=always

@@ -123,9 +123,7 @@ final class KubeadmMachine {
     Set<String> needed = new TreeSet<>();
     Stream.of("ca.crt", "sa.key", "sa.pub", "front-proxy-ca.crt")
         .forEach(name -> needed.add(certificates() + name));
-    flagFiles(".*(file|-config)")
-        .filter(path -> oldAddress || !isLeaf(path))
-        .forEach(needed::add);
+    flagFiles(".*(file|-config)").filter(path -> oldAddress || !isLeaf(path)).forEach(needed::add);
     if (hasExternalCa()) {
       needed.addAll(KUBECONFIGS);
     }

@@ -2,7 +2,6 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The steps for kubeadm and kubespray. Both variants run kubeadm init, because the kubelet's
@@ -65,7 +64,8 @@ final class KubeadmSteps {
       text.comment("Point " + StepsText.inert(endpoint) + " at this machine.");
     }
     if (machine.hasExternalCa()) {
-      text.comment("ca.key was not saved. Issue kubeconfigs, and for B certificates, with your CA.");
+      text.comment(
+          "ca.key was not saved. Issue kubeconfigs, and for B certificates, with your CA.");
     }
     text.list(
         "The steps do not copy these saved files. Review them, and copy those that you need:",
@@ -81,6 +81,7 @@ final class KubeadmSteps {
         """
         B. With a new address. Creates certificates and manifests from kubeadm.yaml, which has the
         flags and host paths of the saved manifests, but no other edits and no volumes of etcd.
+        The new Node gets the NoSchedule taint of a control plane.
         """);
     String host = machine.setting("controlPlaneEndpoint").replaceAll(":\\d+$|[\\[\\]]", "");
     if (host.isEmpty() || machine.oldAddresses().contains(host)) {
@@ -90,7 +91,8 @@ final class KubeadmSteps {
           every kubeconfig, also on the workers, and in the ConfigMaps kube-proxy and kubeadm-config.
           """);
     }
-    text.list("First update these old addresses in kubeadm.yaml:", yaml.oldAddresses());
+    text.list(
+        "First update those old addresses in kubeadm.yaml that have changed:", yaml.oldAddresses());
   }
 
   private void restore(boolean oldAddress) {
@@ -100,7 +102,8 @@ final class KubeadmSteps {
     String copy =
         text.copy(oldAddress ? "old-address.list" : "new-address.list", machine.copied(oldAddress));
     // Preflight checks come before any change, so that the block can be repeated if one fails.
-    String preflight = "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
+    String preflight =
+        "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
     if (machine.hasExternalEtcd()) {
       commands.add(StepsText.requireVariables("RESTORED"));
       commands.add(preflight + "ExternalEtcdVersion,ExternalEtcdClientCertificates");

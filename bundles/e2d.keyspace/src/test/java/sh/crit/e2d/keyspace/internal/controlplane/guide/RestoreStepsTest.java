@@ -1,0 +1,198 @@
+package sh.crit.e2d.keyspace.internal.controlplane.guide;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
+import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
+
+class RestoreStepsTest {
+  private static final String CLUSTER =
+      """
+      apiVersion: kubeadm.k8s.io/v1beta4
+      controlPlaneEndpoint: api.example:6443
+      apiServer:
+        certSANs: [10.0.0.1, 10.0.0.10]
+        extraArgs: [{name: profiling, value: "false"}]
+      """;
+  private static final String API_SERVER =
+      """
+      spec:
+        containers:
+        - command: [kube-apiserver, --advertise-address=10.0.0.1, --profiling=false,
+            --allow-privileged=true, --enable-admission-plugins=AlwaysPullImages,
+            --etcd-keyfile=/pki/apiserver-etcd-client.key, --encryption-provider-config=/enc/keys]
+          volumeMounts: [{name: enc, mountPath: /enc}, {name: k8s-certs, mountPath: /pki}]
+        volumes:
+        - {name: enc, hostPath: {path: /srv/enc}}
+        - {name: k8s-certs, hostPath: {path: /etc/kubernetes/pki}}
+      """;
+  private static final String ETCD =
+      """
+      spec:
+        containers:
+        - command: [etcd, --name=first, --data-dir=/data]
+          volumeMounts: [{name: etcd-data, mountPath: /data}]
+        volumes: [{name: etcd-data, hostPath: {path: /srv/etcd}}]
+      """;
+
+  private final SortedMap<String, Bytes> files = new TreeMap<>();
+  @TempDir Path dir;
+
+  @Test
+  void keepsManualFlagsAndTheirVolumes() {
+    RestoreGuide guide = kubeadm(CLUSTER);
+
+    YamlValue server = cluster(guide).get("apiServer");
+    assertEquals("/enc/keys", server.get("extraArgs").items().get(4).get("value").text());
+    assertEquals(
+        List.of("/srv/enc"),
+        server.get("extraVolumes").items().stream().map(v -> v.get("hostPath").text()).toList());
+    assertEquals(
+        List.of(
+            "#   kube-apiserver --enable-admission-plugins",
+            "#   kube-apiserver --encryption-provider-config"),
+        lines(guide, "kube-apiserver --"));
+    assertEquals(List.of("#   line 11: 10.0.0.1"), lines(guide, "  line "));
+  }
+
+  @Test
+  void writesArgumentsAsAMapForOlderKubeadm() {
+    YamlValue server = cluster(kubeadm("apiVersion: kubeadm.k8s.io/v1beta3")).get("apiServer");
+
+    assertEquals("/enc/keys", server.get("extraArgs").get("encryption-provider-config").text());
+  }
+
+  @Test
+  void leavesUnusualTargetsToTheOperator() {
+    save("", "etc/cron.d/job", "srv/enc/keys");
+    save("etc/kubernetes/", "../shadow", "a\n/etc/shadow", "admin.conf", "manifests/other.yaml");
+    save("etc/kubernetes/pki/", "ca.key", "apiserver.crt", "apiserver-etcd-client.key");
+
+    RestoreGuide guide = kubeadm(CLUSTER);
+
+    assertEquals("/etc/kubernetes/pki/ca.key\n", guide.generated().get("new-address.list"));
+    assertEquals(5, guide.generated().get("old-address.list").lines().count());
+    assertEquals(2, lines(guide, "ls /srv/enc/keys").size());
+    assertEquals(2, lines(guide, "ls /etc/kubernetes/pki/sa.key").size());
+    assertEquals(2, lines(guide, "--data-dir=\"$DATA_DIR\"/restored").size());
+  }
+
+  @Test
+  void keepsTheClientKeyOfAnExternalEtcd() {
+    save("etc/", "ssl/etcd/ssl/ca.pem", "kubernetes/pki/apiserver-etcd-client.key");
+
+    RestoreGuide guide = kubeadm(CLUSTER + "etcd: {external: {endpoints: [a]}}");
+
+    assertEquals(1, lines(guide, "snapshot restore").size());
+    assertEquals("/etc/ssl/etcd/ssl/ca.pem\n", guide.generated().get("etcd.list"));
+    assertTrue(guide.generated().get("new-address.list").contains("apiserver-etcd-client.key"));
+    assertFalse(cluster(guide).get("etcd").get("local").isPresent());
+  }
+
+  @Test
+  void resetsRke2UnlessRancherManagesIt() {
+    save("", "var/lib/rancher/rke2/server/token");
+    assertEquals(1, lines(guide("rke2", "", "a"), "rke2 server --cluster-reset").size());
+    assertEquals(List.of(), lines(guide("rke2", "", "a"), "classified"));
+
+    save("", "etc/rancher/rke2/config.yaml.d/50-rancher.yaml");
+    assertEquals(List.of(), lines(guide("rke2", "", "a"), "--cluster-reset"));
+  }
+
+  @Test
+  void printsGeneralStepsForAnInvalidConfiguration() {
+    for (String yaml : List.of("", "[", "text", "&a {*a : *a}", "a: !!int x", "a: !!map x")) {
+      assertEquals(1, lines(kubeadm(yaml), "no usable kubeadm configuration").size(), yaml);
+    }
+  }
+
+  @Test
+  void printsStoredValuesAsInertText() throws Exception {
+    String forged = "-x\nEVIL\rEVIL'EVIL$(EVIL)`EVIL`;EVIL\033EVIL";
+    String escaped = forged.replace("\n", "\\n").replace("\r", "\\r").replace("\033", "\\e");
+    save("", forged, forged + "/server/token", "etc/rancher/k3s/config.yaml" + forged);
+    String values = "--[a-z-]+=[^,\\]]+|/srv/\\w+";
+    String appended = "\"$0" + escaped.replace("\\", "\\\\").replace("$", "\\$") + "\"";
+    manifests(API_SERVER.replaceAll(values, appended), ETCD.replaceAll(values, appended));
+    String cluster =
+        "{apiVersion: X, kubernetesVersion: X, controlPlaneEndpoint: X, certificatesDir: X}"
+            .replace("X", "\"" + escaped + "\"");
+
+    for (String system : List.of("kubeadm", "k3s", forged)) {
+      String steps = String.join("\n", guide(system, cluster, forged).lines());
+      assertFalse(steps.contains("no usable"), steps);
+      assertFalse(steps.replace("_EVIL", "").contains("EVIL"), steps);
+      assertEquals(0, shell("-nc", steps), steps);
+    }
+  }
+
+  @Test
+  void stopsInsteadOfOverwriting() throws Exception {
+    Path target = dir.resolve("etc/key");
+    Path saved = Path.of(dir + "/files" + target);
+    Files.createDirectories(saved.getParent());
+    Files.writeString(saved, "saved");
+    StepsText text = new StepsText(dir, dir, dir);
+    text.block(List.of(text.copy("list", List.of(target.toString())), "touch next"));
+    Files.writeString(dir.resolve("list"), text.guide().generated().get("list"));
+    String steps = String.join("\n", text.guide().lines());
+
+    assertEquals(0, shell("-c", steps));
+    assertEquals("saved", Files.readString(target));
+
+    Files.delete(dir.resolve("next"));
+    Files.writeString(target, "newer");
+    assertEquals(1, shell("-c", steps));
+    assertEquals("newer", Files.readString(target));
+    assertFalse(Files.exists(dir.resolve("next")));
+  }
+
+  private static int shell(String option, String script) throws IOException, InterruptedException {
+    return new ProcessBuilder("sh", option, script).start().waitFor();
+  }
+
+  private void save(String prefix, String... names) {
+    Stream.of(names).forEach(name -> files.put(prefix + name, Bytes.of("classified")));
+  }
+
+  private void manifests(String apiServer, String etcd) {
+    files.put("etc/kubernetes/manifests/kube-apiserver.yaml", Bytes.of(apiServer));
+    files.put("etc/kubernetes/manifests/etcd.yaml", Bytes.of(etcd));
+  }
+
+  private RestoreGuide kubeadm(String cluster) {
+    manifests(API_SERVER, ETCD);
+    return guide("kubeadm", cluster, "first");
+  }
+
+  private RestoreGuide guide(String system, String cluster, String node) {
+    return RestoreSteps.of(
+        new ControlPlaneFiles(system, node, files, List.of(node)),
+        new ClusterFacts(cluster, "", List.of(node)),
+        dir.resolve("it's.db"),
+        dir,
+        Path.of("etcdutl"));
+  }
+
+  private static YamlValue cluster(RestoreGuide guide) {
+    String document = guide.generated().get("kubeadm.yaml").split("---\n", -1)[1];
+    return YamlValue.parse(Bytes.of(document).toArray());
+  }
+
+  private static List<String> lines(RestoreGuide guide, String part) {
+    return guide.lines().stream().filter(line -> line.contains(part)).toList();
+  }
+}
