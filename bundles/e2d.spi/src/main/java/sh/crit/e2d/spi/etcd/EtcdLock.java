@@ -38,6 +38,13 @@ public interface EtcdLock {
     return Optional.empty();
   }
 
+  /**
+   * Removes a lock that was taken in a full database, if nothing else blocks writes any more.
+   *
+   * @param endpoint the client URL of a voter
+   */
+  default void removeLeftovers(String endpoint, Duration deadline) throws E2dException {}
+
   /** The result of {@link #take}. */
   sealed interface Answer {
     /** The caller has the lock. */

@@ -118,9 +118,13 @@ public final class CompanionAppliance implements Appliance {
             setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
   }
 
-  /** Defragments if the maintenance window is open, which may take minutes. */
+  /** Removes a leftover lock, and defragments if the window is open, which may take minutes. */
   public void maintain() {
-    round.view().current().ifPresent(setup.defrag()::maintain);
+    ClusterView view = round.view();
+    if (!view.alarms().isEmpty()) {
+      view.current().ifPresent(setup.defrag()::removeLeftoverLock);
+    }
+    view.current().ifPresent(setup.defrag()::maintain);
   }
 
   /** Tells the last round, and asks nobody. */

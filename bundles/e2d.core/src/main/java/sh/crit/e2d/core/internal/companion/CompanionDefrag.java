@@ -239,6 +239,15 @@ public final class CompanionDefrag {
     }
   }
 
+  /** Needs neither the window nor healthy members, because it only cleans up after a companion. */
+  public void removeLeftoverLock(ClusterReading known) {
+    try {
+      parts.lock().removeLeftovers(known.endpoint(), HealthyCluster.DEADLINE);
+    } catch (E2dException e) {
+      LOG.debug("the alarms are checked again in the next round: {}", e.getMessage());
+    }
+  }
+
   private boolean isOpen() {
     return window.filter(times -> times.contains(parts.clock().instant())).isPresent();
   }

@@ -131,7 +131,7 @@ public final class SpaceMaintenance {
     boolean full = NodeControl.isFull(own);
     long now = parts.scheduler().nanos();
     DatabaseFile file = NodeControl.file(own);
-    boolean permitted = full || file.nearQuota() || isWindowOpen();
+    boolean permitted = isPermitted(own);
     if (!file.isFragmented() || !permitted) {
       fragmentedNanos = Optional.empty();
       ahead = Set.of();
@@ -166,9 +166,12 @@ public final class SpaceMaintenance {
     }
   }
 
-  private boolean isWindowOpen() {
-    return control.config().maintenanceWindow().stream()
-        .allMatch(window -> window.contains(parts.scheduler().wallClock()));
+  /** Outside the maintenance window, only a member that is almost full is defragmented. */
+  private boolean isPermitted(MemberStatus member) {
+    return NodeControl.isFull(member)
+        || NodeControl.file(member).nearQuota()
+        || control.config().maintenanceWindow().stream()
+            .allMatch(window -> window.contains(parts.scheduler().wallClock()));
   }
 
   private List<MachineInfo> otherMachines() throws E2dException {
@@ -213,6 +216,7 @@ public final class SpaceMaintenance {
     Set<Long> first =
         healthy.entrySet().stream()
             .filter(other -> NodeControl.file(other.getValue()).isFragmented())
+            .filter(other -> isPermitted(other.getValue()))
             .map(other -> other.getKey().id())
             .filter(id -> id != leader && id != memberId)
             .filter(id -> memberId == leader || Long.compareUnsigned(id, memberId) < 0)

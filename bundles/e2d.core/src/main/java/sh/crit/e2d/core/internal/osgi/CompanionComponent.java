@@ -78,8 +78,7 @@ public final class CompanionComponent {
   private final Loop watch = new Loop("the watch over loops", Loop.BRIEF, LOG::error);
   private final Loop maintenance = new Loop("defragmentation", Loop.LASTING, LOG::error);
   private final CompanionAppliance appliance;
-  private Optional<Thread> maintaining = Optional.empty();
-  private final boolean hasWindow;
+  private Thread maintaining;
   private ServiceRegistration<Appliance> service;
   private String logged = "";
 
@@ -113,7 +112,6 @@ public final class CompanionComponent {
       @Reference EtcdLock lock,
       Config config) {
     String name = config.name().isEmpty() ? machine() : config.name();
-    hasWindow = !config.maintenanceWindow().isEmpty();
     CompanionDefrag.Parts parts =
         new CompanionDefrag.Parts(
             name,
@@ -165,15 +163,12 @@ public final class CompanionComponent {
   void start(BundleContext context) {
     looks.start("e2d-companion", Duration.ZERO, PAUSE, this::look);
     watch.start("e2d-loops", Loop.BRIEF, Duration.ofSeconds(15), Loop::interruptStuck);
-    if (hasWindow) {
-      maintaining =
-          Optional.of(
-              maintenance.start(
-                  "e2d-defrag",
-                  maintenancePause(),
-                  CompanionComponent::maintenancePause,
-                  appliance::maintain));
-    }
+    maintaining =
+        maintenance.start(
+            "e2d-defrag",
+            maintenancePause(),
+            CompanionComponent::maintenancePause,
+            appliance::maintain);
     service = context.registerService(Appliance.class, appliance, null);
   }
 
@@ -212,7 +207,7 @@ public final class CompanionComponent {
   void deactivate() {
     service.unregister();
     maintenance.close();
-    maintaining.ifPresent(Thread::interrupt);
+    maintaining.interrupt();
     looks.close();
     watch.close();
   }

@@ -78,6 +78,21 @@ class SpaceMaintenanceTest {
   }
 
   @Test
+  void anAlmostFullMemberDoesNotWaitForOneThatWaitsForTheWindow() {
+    bench.maintenanceWindow = "02:00-04:00";
+    leads(1);
+    bench.etcds.files.put(1L, new DatabaseFile(QUOTA / 10 * 9, 100 * MIB, QUOTA));
+    bench.etcds.files.put(3L, HOLLOW);
+    SpaceMaintenance keeper = keeper();
+
+    keeper.maintain();
+    bench.scheduler.pass(Duration.ofSeconds(11));
+    keeper.maintain();
+
+    assertEquals(List.of(1L), bench.etcds.defragmented);
+  }
+
+  @Test
   void defragmentsTheOwnMemberUnderTheLock() {
     bench.etcds.files.put(3L, HOLLOW);
 

@@ -64,6 +64,33 @@ final class CompanionLock implements EtcdLock {
     return answer instanceof Answer.Full ? new Answer.HeldBy("'defrag' on a companion") : answer;
   }
 
+  /** Markers stay behind when their holder is gone, and each member disarms only its own alarm. */
+  @Override
+  public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {
+    any.member(
+        OPERATION,
+        List.of(endpoint),
+        deadline,
+        true,
+        (url, calls, status) -> {
+          List<Member> members = calls.knownMembers();
+          List<Long> alarms = calls.spaceAlarms();
+          // Before etcd 3.6, disarming the last NOSPACE also ends the effect of CORRUPT.
+          if (alarms.stream().allMatch(id -> isMarker(id, members))
+              && !status.getErrorsList().toString().contains("CORRUPT")) {
+            for (long marker : alarms) {
+              calls.spaceAlarm(marker, false);
+              LOGGER.info("removed a NOSPACE alarm that served as a defragmentation lock");
+            }
+          }
+          return url;
+        });
+  }
+
+  private static boolean isMarker(long id, List<Member> members) {
+    return (id >>> 48) == PREFIX && members.stream().noneMatch(member -> member.id() == id);
+  }
+
   private boolean isExpired(long marker) {
     long left = ((marker >>> 16) & 0xffff_ffffL) - clock.instant().getEpochSecond();
     return left < 0 || left > MAX_LIFE_SECONDS;
@@ -117,11 +144,11 @@ final class CompanionLock implements EtcdLock {
 
     /** Drops expired markers. Returns whether a real alarm is active, and no other marker. */
     private boolean sweep(MemberCalls calls) throws E2dException {
-      List<Long> members = calls.knownMembers().stream().map(Member::id).toList();
+      List<Member> members = calls.knownMembers();
       boolean full = false;
       boolean own = false;
       for (long id : calls.spaceAlarms()) {
-        if ((id >>> 48) != PREFIX || members.contains(id)) {
+        if (!isMarker(id, members)) {
           full = true;
         } else if (raised.contains(id)) {
           own = true;

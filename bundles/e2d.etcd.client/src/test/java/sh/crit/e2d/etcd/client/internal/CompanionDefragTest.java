@@ -322,6 +322,26 @@ class CompanionDefragTest {
   }
 
   @Test
+  void aLeftoverLockIsRemovedOnceTheMemberHasDisarmedItsOwnAlarm() throws Exception {
+    start(1, QUOTA);
+    fillUp();
+    taken();
+    companion("").removeLeftoverLock(reading());
+    assertEquals(2, status().problems().size());
+
+    compact();
+    first.etcdctl("defrag");
+    first.call(
+        "maintenance/alarm",
+        "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\",\"memberID\":\"%s\"}"
+            .formatted(Long.toUnsignedString(status().memberId())));
+    assertThrows(AssertionError.class, () -> first.put("k", new byte[1]));
+
+    companion("").removeLeftoverLock(reading());
+    first.put("k", new byte[1]);
+  }
+
+  @Test
   void rivalsNeverShareTheLockOfAFullDatabase() throws Exception {
     start(1, QUOTA);
     fillUp();
