@@ -236,6 +236,10 @@ class CompanionDefragTest {
   void theAlarmStaysWithoutSpace() throws Exception {
     start(1, QUOTA);
     fillUp();
+    await().atMost(TIME).until(() -> !status().problems().isEmpty());
+    // From 3.6 on, etcd reports its quota, and the client's is ignored.
+    first.kill();
+    first.with("--quota-backend-bytes=" + QUOTA / 2).start("new", first.founder()).awaitServing();
     client.close();
     client =
         new EtcdClient(
