@@ -20,6 +20,10 @@ final class ControlPlaneCollector {
           "(?i)tmp|([^.]*[-_])?(logs?|backups?|bak|old)([-_][^.]*)?|.*~"
               + "|.*\\.(log|bak|backup|old|orig|tmp|swp|db|snapshot|tar|tgz|gz|zip)([-_.]?\\d[-_.:\\dTZ]*)?");
 
+  /** kubespray has applied these, so they are in etcd. Their CRDs can exceed the size limit. */
+  private static final Set<String> KUBESPRAY_ADD_ONS =
+      Set.of(KubeadmLayout.HOME + "/addons", KubeadmLayout.HOME + "/kdd-crds.yml");
+
   private final Path root;
 
   /** Operators stop a static pod by moving its manifest away, but a restore still needs it. */
@@ -45,8 +49,10 @@ final class ControlPlaneCollector {
     }
     extraPaths.forEach(path -> reader.require(StaticPod.clean(path.toString())));
     if (kubeadm) {
-      Predicate<String> auditLog = auditLog(layout);
-      reader.readIfPresent(KubeadmLayout.HOME, auditLog.or(ControlPlaneCollector::isLogOrBackup));
+      Predicate<String> omitted = auditLog(layout).or(ControlPlaneCollector::isLogOrBackup);
+      reader.readIfPresent(
+          KubeadmLayout.HOME,
+          system.equals("kubespray") ? omitted.or(KUBESPRAY_ADD_ONS::contains) : omitted);
     }
     boolean listed = system.isEmpty() && layout.pod(KubeadmLayout.API_SERVER).isPresent();
     return reader.result(listed ? "kubeadm" : system, node);

@@ -70,6 +70,16 @@ class ControlPlaneCollectorTest {
   }
 
   @Test
+  void omitsTheAddOnsOfKubesprayUnlessTheyAreListed() throws IOException {
+    machine.installKubeadm("/etc/kubernetes/ssl");
+    String large = "x".repeat(2 << 20);
+    machine.write("/etc/kubernetes/addons/gateway_api/experimental-install.yaml", large);
+    machine.write("/etc/kubernetes/kdd-crds.yml", large);
+    assertEquals(List.of(), machine.collect("kubespray").problems());
+    assertEquals(1, machine.collect("kubespray", "/etc/kubernetes/addons").problems().size());
+  }
+
+  @Test
   void readsTheTokenFromTheLastDataDir() throws IOException {
     machine.write(
         "/etc/rancher/rke2/config.yaml",

@@ -123,7 +123,9 @@ final class KubeadmMachine {
     Set<String> needed = new TreeSet<>();
     Stream.of("ca.crt", "sa.key", "sa.pub", "front-proxy-ca.crt")
         .forEach(name -> needed.add(certificates() + name));
-    flagFiles(".*(file|-config)").filter(path -> oldAddress || !isLeaf(path)).forEach(needed::add);
+    Stream.concat(flagFiles("(?!log[-_]file).*(file|config)"), requiredMounts())
+        .filter(path -> !KUBECONFIGS.contains(path) && (oldAddress || !isLeaf(path)))
+        .forEach(needed::add);
     if (hasExternalCa()) {
       needed.addAll(KUBECONFIGS);
     }
@@ -132,12 +134,23 @@ final class KubeadmMachine {
           .filter(component -> !component.equals("etcd") || !hasExternalEtcd())
           .forEach(component -> needed.add(manifest(component)));
     }
-    copied(oldAddress).forEach(needed::remove);
+    for (String file : copied(oldAddress)) {
+      needed.removeIf(path -> (file + "/").startsWith(path + "/"));
+    }
     return List.copyOf(needed);
   }
 
+  /** The kubelet does not start a pod while a host path of one of these types is missing. */
+  private Stream<String> requiredMounts() {
+    return pods.values().stream()
+        .flatMap(pod -> pod.mounts().stream())
+        .filter(mount -> mount.pathType().matches("File|Directory"))
+        .filter(mount -> !KubeadmDefaults.includes(mount))
+        .map(StaticPod.Mount::hostPath);
+  }
+
   private Stream<String> flagFiles(String names) {
-    return pod(API_SERVER).stream()
+    return pods.values().stream()
         .flatMap(
             pod ->
                 pod.flags().stream()

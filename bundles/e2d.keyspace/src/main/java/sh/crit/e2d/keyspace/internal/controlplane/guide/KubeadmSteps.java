@@ -63,6 +63,10 @@ final class KubeadmSteps {
     if (!endpoint.isEmpty()) {
       text.comment("Point " + StepsText.inert(endpoint) + " at this machine.");
     }
+    // Without a load balancer, kubespray uses the address of the first machine.
+    if (endpointHost().matches("[\\d.]+|.*:.*") && !endpointHost().equals(machine.address())) {
+      text.comment("If that was another control plane machine, take its address, and use B.");
+    }
     if (machine.hasExternalCa()) {
       text.comment(
           "ca.key was not saved. Issue kubeconfigs, and for B certificates, with your CA.");
@@ -76,6 +80,10 @@ final class KubeadmSteps {
     text.comment("Then run either A or B.");
   }
 
+  private String endpointHost() {
+    return machine.setting("controlPlaneEndpoint").replaceAll(":\\d+$|[\\[\\]]", "");
+  }
+
   private void describeNewAddress() {
     text.section(
         """
@@ -83,12 +91,13 @@ final class KubeadmSteps {
         flags and host paths of the saved manifests, but no other edits and no volumes of etcd.
         The new Node gets the NoSchedule taint of a control plane.
         """);
-    String host = machine.setting("controlPlaneEndpoint").replaceAll(":\\d+$|[\\[\\]]", "");
+    String host = endpointHost();
     if (host.isEmpty() || machine.oldAddresses().contains(host)) {
       text.comment(
           """
-          This cluster has no controlPlaneEndpoint that can move. After B, change the address in
-          every kubeconfig, also on the workers, and in the ConfigMaps kube-proxy and kubeadm-config.
+          This cluster has no controlPlaneEndpoint that can move. If this machine does not have the
+          address that clients used, change that address after B in every kubeconfig, also on the
+          workers, and in the ConfigMaps kube-proxy and kubeadm-config.
           """);
     }
     text.list(
@@ -135,6 +144,14 @@ final class KubeadmSteps {
               "test \"$ADDRESS\" = " + StepsText.word(machine.address()),
               "This is a new address, so use B"));
     }
+    // A relies on the restored Node for the label and the taint of a control plane.
+    if (oldAddress && !facts.controlPlaneNodes().isEmpty()) {
+      List<String> names = facts.controlPlaneNodes().stream().map(StepsText::word).toList();
+      commands.add(
+          StepsText.require(
+              "printf '%s\\n' " + String.join(" ", names) + " | grep -Fx -- \"$NODE\" >/dev/null",
+              "This is a new name, so use B"));
+    }
     commands.add(
         StepsText.require(
             "ip -o address | grep -F \" $ADDRESS/\" >/dev/null",
@@ -145,7 +162,7 @@ final class KubeadmSteps {
                 + KubeadmMachine.manifest(KubeadmMachine.API_SERVER),
             "This machine already belongs to a cluster"));
     List<String> needed = machine.prerequisites(oldAddress);
-    text.list("First put these files in place, from files/ if they were saved:", needed);
+    text.list("First put these paths in place, from files/ if they were saved:", needed);
     needed.forEach(path -> commands.add("ls " + StepsText.word(path) + " >/dev/null"));
     return commands;
   }

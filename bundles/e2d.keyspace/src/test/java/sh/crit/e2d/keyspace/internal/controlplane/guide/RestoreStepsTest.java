@@ -91,6 +91,50 @@ class RestoreStepsTest {
   }
 
   @Test
+  void requiresTheHostPathsThatThePodsNeed() {
+    String scheduler =
+        """
+        spec:
+          containers:
+          - command: [kube-scheduler, --config=/a/config, --kubeconfig=/k]
+            volumeMounts: [{name: a, mountPath: /a}, {name: b, mountPath: /b},
+              {name: c, mountPath: /c}, {name: kubeconfig, mountPath: /k}]
+          volumes:
+          - {name: a, hostPath: {path: /srv/scheduler, type: DirectoryOrCreate}}
+          - {name: b, hostPath: {path: /var/log/audit, type: Directory}}
+          - {name: c, hostPath: {path: /etc/kubernetes/pki, type: Directory}}
+          - {name: kubeconfig, hostPath: {path: /etc/kubernetes/scheduler.conf, type: File}}
+        """;
+    files.put("etc/kubernetes/manifests/kube-scheduler.yaml", Bytes.of(scheduler));
+    save("etc/kubernetes/pki/", "ca.key");
+
+    RestoreGuide guide = kubeadm(CLUSTER);
+
+    assertEquals(2, lines(guide, "ls /srv/scheduler/config ").size());
+    assertEquals(2, lines(guide, "ls /var/log/audit ").size());
+    assertEquals(List.of(), lines(guide, "ls /etc/kubernetes/pki "));
+    assertEquals(List.of(), lines(guide, "scheduler.conf"));
+  }
+
+  @Test
+  void usesTheSavedManifestsOnlyWithAnOldNodeName() throws Exception {
+    List<String> guards = lines(kubeadm(CLUSTER), "new name");
+
+    assertEquals(1, guards.size());
+    assertEquals(0, shell("-c", "NODE=first;" + guards.get(0) + " :"));
+    assertEquals(1, shell("-c", "NODE=firs;" + guards.get(0) + " :"));
+  }
+
+  @Test
+  void warnsIfTheEndpointMayBeAnotherMachine() {
+    String hint = "was another control plane machine";
+
+    assertEquals(1, lines(kubeadm(CLUSTER.replace("api.example", "10.0.0.2")), hint).size());
+    assertEquals(List.of(), lines(kubeadm(CLUSTER.replace("api.example", "10.0.0.1")), hint));
+    assertEquals(List.of(), lines(kubeadm(CLUSTER), hint));
+  }
+
+  @Test
   void keepsTheClientKeyOfAnExternalEtcd() {
     save("etc/", "ssl/etcd/ssl/ca.pem", "kubernetes/pki/apiserver-etcd-client.key");
 
