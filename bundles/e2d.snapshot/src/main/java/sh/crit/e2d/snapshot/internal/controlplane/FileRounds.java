@@ -82,13 +82,18 @@ final class FileRounds {
       }
       ready = true;
       ControlPlaneFiles files =
-          FileArchive.storable(service.collect(node, settings.of(), settings.extraPaths()));
+          FileArchive.storable(
+              FileChoice.guarded(
+                  () -> service.collect(node, settings.of(), settings.extraPaths())));
       Instant time = saver.save(clusterId, files);
       String saved =
           HumanText.count(files.files().size(), "file") + " saved at " + HumanText.time(time);
       String problem = FileChoice.summary(files.problems());
       report(problem.isEmpty() ? saved : saved + "; not saved: " + problem, problem);
     } catch (E2dException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        return;
+      }
       if (ready || timing.elapsed().minus(started).compareTo(STARTUP) > 0) {
         report("files are not saved: " + e.getMessage(), e.getMessage());
       }

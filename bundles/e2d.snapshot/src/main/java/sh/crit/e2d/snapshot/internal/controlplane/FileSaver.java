@@ -22,7 +22,7 @@ final class FileSaver {
   private static final Logger LOG = LoggerFactory.getLogger(FileSaver.class);
 
   /** How often the store is asked whether it still has the last version. */
-  private static final Duration RECHECK = Duration.ofMinutes(5);
+  private static final Duration RECHECK = Duration.ofMinutes(1);
 
   /** Versions that are further in the future come from a wrong clock, and are ignored. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);

@@ -63,5 +63,9 @@ record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
     if (e.code() == ErrorCode.CANCELLED || e.code() == ErrorCode.UNREACHABLE) {
       throw e;
     }
+    // An interrupt also makes intact files unreadable.
+    if (Thread.currentThread().isInterrupted()) {
+      throw new E2dException(ErrorCode.CANCELLED, OPERATION, "", "the operation was cancelled", e);
+    }
   }
 }

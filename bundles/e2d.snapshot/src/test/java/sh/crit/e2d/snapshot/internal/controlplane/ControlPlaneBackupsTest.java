@@ -16,11 +16,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.ControlPlaneView;
 import sh.crit.e2d.api.service.ExportView;
@@ -126,11 +128,11 @@ class ControlPlaneBackupsTest {
     start(bench, planes);
     bench.faults.calls.clear();
     pass(60);
-    assertEquals(12, bench.faults.calls.size());
+    assertEquals(60, bench.faults.calls.size());
     assertEquals(1, versions().size());
     assertFalse(bench.files().toString().contains("kubernetes"));
     Files.delete(versions().get(0));
-    pass(5);
+    pass(1);
     assertEquals(1, versions().size());
     bench.etcd.down = true;
     setKeys("key2");
@@ -162,6 +164,33 @@ class ControlPlaneBackupsTest {
     planes.needed = "key3";
     pass(10);
     assertMentions("key3 is missing", node.warnings());
+  }
+
+  @Test
+  void reportsAFailedCollectionWithoutItsMessage() {
+    planes.onCollect =
+        () -> {
+          throw new NumberFormatException("classified");
+        };
+    pass(1);
+    assertMentions("cannot be processed: NumberFormatException", node.warnings());
+    assertFalse(node.warnings().toString().contains("classified"));
+  }
+
+  @Test
+  void aCancelledTestIsNotAFailureToSave() throws Exception {
+    bench.backup(node, 10);
+    planes.onCollect =
+        () -> {
+          Thread.currentThread().interrupt();
+          throw new CancellationException();
+        };
+    try {
+      assertEquals(ErrorCode.CANCELLED, assertThrows(E2dException.class, this::drill).code());
+    } finally {
+      Thread.interrupted();
+    }
+    assertMentions("1 file saved", node.service().controlPlaneState());
   }
 
   @Test

@@ -24,9 +24,11 @@ final class FakeControlPlanes implements ControlPlanes, ControlPlanes.Inspection
   String needed = "key1";
   boolean kubernetes = true;
   boolean unreadable;
+  Runnable onCollect = () -> {};
 
   @Override
   public ControlPlaneFiles collect(String node, String of, List<Path> extraPaths) {
+    onCollect.run();
     return new ControlPlaneFiles(of, node, files, List.of());
   }
 

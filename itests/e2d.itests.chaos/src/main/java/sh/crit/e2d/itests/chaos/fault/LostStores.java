@@ -33,7 +33,5 @@ final class LostStores {
     List<String> delete =
         List.of("find", scene.others().get(0).storeLink() + "/", "-mindepth", "1", "-delete");
     Waits.until("an empty store", () -> Commands.attempt(delete).exit() == 0);
-    // Companions replace a deleted copy of an unchanged file only after five minutes.
-    scene.stage().savedFile().change();
   }
 }
