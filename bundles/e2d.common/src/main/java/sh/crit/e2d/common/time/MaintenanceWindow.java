@@ -60,7 +60,9 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
       throw new IllegalArgumentException("the window is empty; a whole day is 00:00-24:00");
     }
     return new MaintenanceWindow(
-        parts.group(1) == null ? EnumSet.allOf(DayOfWeek.class) : parseDays(parts.group(1)),
+        parts.group(1) == null || parts.group(1).equalsIgnoreCase("daily")
+            ? EnumSet.allOf(DayOfWeek.class)
+            : parseDays(parts.group(1)),
         start,
         length.isNegative() ? length.plus(DAY) : length,
         parts.group(4) == null ? ZoneOffset.UTC : parseZone(parts.group(4)));

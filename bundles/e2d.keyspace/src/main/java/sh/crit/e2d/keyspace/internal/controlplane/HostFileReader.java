@@ -106,7 +106,7 @@ final class HostFileReader {
       read(path, required, omitted);
     } catch (NoSuchFileException e) {
       if (required) {
-        refuse(path, "it does not exist, or is not mounted in the companion's pod");
+        refuse(path, "it does not exist, is a broken link, or is not mounted");
       }
     } catch (IOException e) {
       refuse(path, FileErrors.reason(e));

@@ -110,7 +110,7 @@ class ControlPlaneCollectorTest {
         List.of(
             "/app/line?break was not saved: its name has an unsupported character",
             "/fifo was not saved: it is not a regular file",
-            "/none was not saved: it does not exist, or is not mounted in the companion's pod"),
+            "/none was not saved: it does not exist, is a broken link, or is not mounted"),
         saved.problems());
   }
 

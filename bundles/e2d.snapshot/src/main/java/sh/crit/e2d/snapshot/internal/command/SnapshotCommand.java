@@ -15,6 +15,7 @@ import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.probes.DoctorText;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -125,7 +126,7 @@ public final class SnapshotCommand implements Command {
       case "snapshot list" -> new CommandResult<>(list(progress), BackupText::all);
       case "snapshot status" -> status();
       case "snapshot drill" ->
-          new CommandResult<>(snapshots.drill(id, progress), BackupText::drilled);
+          new CommandResult<>(drill(snapshots, id, progress), BackupText::drilled);
       case "snapshot export" -> export(call);
       case "snapshot rescue" ->
           new CommandResult<>(
@@ -194,5 +195,14 @@ public final class SnapshotCommand implements Command {
   /** People ask for the status when the store hangs, so it is not waited for long. */
   private BackupOutlook outlook() {
     return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
+  }
+
+  private static Snapshots.Drill drill(Snapshots snapshots, String id, Consumer<String> progress)
+      throws E2dException {
+    try {
+      return snapshots.drill(id, progress);
+    } catch (E2dException e) {
+      throw Restore.askingForKeyFlag(e);
+    }
   }
 }

@@ -3,6 +3,8 @@ package sh.crit.e2d.snapshot.internal.controlplane;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -132,12 +134,42 @@ public final class ControlPlaneBackups {
       if (!settings.enabled() && !history.covers(time)) {
         return new Verification(List.of(), hintFor(database));
       }
-      FileChoice choice = FileChoice.of(sealed, catalog, history.from(time), inspect(database));
-      return new Verification(choice.problems(), choice.notes());
+      return verify(catalog, history.from(time), inspect(database));
     } catch (E2dException e) {
       SealedFiles.rethrowIfTemporary(e);
       return new Verification(List.of(e.getMessage()), List.of());
     }
+  }
+
+  /**
+   * Also reports on the machine's newest version, because the operator may just have edited a key.
+   */
+  private Verification verify(Catalog catalog, List<FileVersion> versions, Inspection data)
+      throws E2dException {
+    FileChoice choice = FileChoice.of(sealed, catalog, versions, data);
+    List<String> problems = new ArrayList<>(choice.problems());
+    List<String> notes = new ArrayList<>(choice.notes());
+    List<FileVersion> newer =
+        versions.stream()
+            .filter(
+                v ->
+                    v.machine().equals(choice.version().machine())
+                        && v.time().isAfter(choice.version().time()))
+            .max(Comparator.comparing(FileVersion::time))
+            .stream()
+            .toList();
+    if (!newer.isEmpty()) {
+      List<String> lines = problems.isEmpty() ? notes : problems;
+      try {
+        FileChoice.of(sealed, catalog, newer, data)
+            .problems()
+            .forEach(problem -> lines.add("warning: the files have changed since, and " + problem));
+      } catch (E2dException e) {
+        SealedFiles.rethrowIfTemporary(e);
+        lines.add("warning: the newest files were not tested: " + e.getMessage());
+      }
+    }
+    return new Verification(problems, notes);
   }
 
   private List<String> hintFor(Path database) throws E2dException {

@@ -88,7 +88,11 @@ record FileChoice(
             .formatted(files.node(), HumanText.time(version.time()));
     return result.failures().isEmpty()
         ? subject + " fit the data"
-        : subject + " do not fit the data: " + summary(result.failures());
+        : subject
+            + (files.problems().containsAll(result.failures())
+                ? " are incomplete: "
+                : " do not fit the data: ")
+            + summary(result.failures());
   }
 
   List<String> problems() {

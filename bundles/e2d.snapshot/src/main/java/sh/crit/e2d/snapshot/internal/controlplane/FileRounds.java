@@ -89,7 +89,7 @@ final class FileRounds {
       String saved =
           HumanText.count(files.files().size(), "file") + " saved at " + HumanText.time(time);
       String problem = FileChoice.summary(files.problems());
-      report(problem.isEmpty() ? saved : saved + "; not saved: " + problem, problem);
+      report(problem.isEmpty() ? saved : saved + "; " + problem, problem);
     } catch (E2dException e) {
       if (Thread.currentThread().isInterrupted()) {
         return;

@@ -342,4 +342,11 @@ class ControlPlaneBackupsTest {
     assertTrue(first.stream().noneMatch(Files::exists));
     assertEquals(4, versions().size());
   }
+
+  @Test
+  void warnsOfAKeyThatWasRemovedAfterTheLastWrite() throws Exception {
+    bench.backup(node, 10);
+    setKeys("key2");
+    assertMentions("key1 is missing", drill());
+  }
 }
