@@ -67,6 +67,7 @@ public final class Fragmentation {
     for (ChaosNode node : scene.cluster().appliances()) {
       scene.excuses().mute(node.name());
       node.killJvm();
+      Waits.until(node.name() + " to stop", () -> !node.isOn());
       node.run();
       if (scene.members().contains(node)) {
         Waits.until(
