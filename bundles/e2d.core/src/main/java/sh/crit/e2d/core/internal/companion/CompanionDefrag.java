@@ -39,6 +39,7 @@ public final class CompanionDefrag {
   private final Optional<MaintenanceWindow> window;
   private final Map<Long, Long> attemptNanos = new HashMap<>();
   private Optional<Long> refusedNanos = Optional.empty();
+  private final DefragSpeed speed = new DefragSpeed();
   private volatile Optional<String> warning = Optional.empty();
 
   /**
@@ -119,14 +120,15 @@ public final class CompanionDefrag {
     PreparedOrder.Action action =
         () -> {
           List<String> done = new ArrayList<>(backup ? List.of(backUp(progress)) : List.of());
-          done.addAll(new RollingDefrag(parts, cluster, progress).run(any -> true));
+          done.addAll(
+              new RollingDefrag(parts, speed, cluster, progress).run(any -> true, () -> {}));
           warning = Optional.empty();
           return done;
         };
     return new PreparedOrder(HealthyCluster.basis(known) + backup, effects, action, true);
   }
 
-  private static List<String> describe(HealthyCluster cluster) {
+  private List<String> describe(HealthyCluster cluster) {
     List<String> lines = new ArrayList<>();
     lines.add(
         cluster.voters().size() == 1
@@ -139,7 +141,7 @@ public final class CompanionDefrag {
                   voter.name(),
                   HumanText.size(voter.file().size()),
                   HumanText.size(voter.file().inUse()),
-                  voter.file().copyTime().toSeconds()));
+                  speed.pause(voter.file()).toSeconds()));
     }
     cluster.reading().members().stream()
         .filter(Member::learner)
@@ -166,7 +168,7 @@ public final class CompanionDefrag {
     DefragTarget leader = cluster.leader();
     return parts
         .client()
-        .leases(leader.url(), leader.endangeredTtl(), HealthyCluster.DEADLINE)
+        .leases(leader.url(), speed.endangeredTtl(leader.file()), HealthyCluster.DEADLINE)
         .values()
         .stream()
         .min(Duration::compareTo)
@@ -216,7 +218,7 @@ public final class CompanionDefrag {
     }
   }
 
-  private void defragment(HealthyCluster cluster) throws E2dException {
+  private void requireHarmless(HealthyCluster cluster) throws E2dException {
     if (cluster.voters().stream().noneMatch(DefragTarget::isUrgent)) {
       parts.requireDisk(cluster.leader());
       Optional<String> risk = endangeredLease(cluster);
@@ -224,10 +226,14 @@ public final class CompanionDefrag {
         throw HealthyCluster.refused(risk.get() + "; run e2d defrag to accept that");
       }
     }
+  }
+
+  private void defragment(HealthyCluster cluster) throws E2dException {
+    requireHarmless(cluster);
     long now = parts.nanos().getAsLong();
-    RollingDefrag pass = new RollingDefrag(parts, cluster, line -> {});
+    RollingDefrag pass = new RollingDefrag(parts, speed, cluster, line -> {});
     try {
-      pass.run(voter -> isOpen() && isDue(voter));
+      pass.run(voter -> isOpen() && isDue(voter), () -> requireHarmless(cluster));
     } catch (E2dException e) {
       if (e.code() != ErrorCode.REFUSED_FOR_NOW && !pass.begun().isEmpty()) {
         // What has failed on one member, such as a full disk, would fail on the next one too.

@@ -1,6 +1,5 @@
 package sh.crit.e2d.core.internal.companion;
 
-import java.time.Duration;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 
@@ -34,13 +33,5 @@ record DefragTarget(String name, String url, MemberStatus status) {
 
   private boolean reportsQuota() {
     return !status.version().matches("3\\.[0-5]\\..*");
-  }
-
-  /**
-   * The longest lease that a client may give up. A member answers no keep-alive while it
-   * defragments, and etcd's Go client stays with it. A third of the lease may be over before.
-   */
-  Duration endangeredTtl() {
-    return file().copyTime().multipliedBy(3).dividedBy(2);
   }
 }

@@ -32,6 +32,7 @@ final class RollingDefrag {
   private static final int MAX_TRANSFERS = 3;
 
   private final CompanionDefrag.Parts parts;
+  private final DefragSpeed speed;
   private final EtcdCluster client;
   private final HealthyCluster before;
   private final Consumer<String> progress;
@@ -39,7 +40,17 @@ final class RollingDefrag {
   private final List<String> done = new ArrayList<>();
   private int transfers;
 
-  RollingDefrag(CompanionDefrag.Parts parts, HealthyCluster before, Consumer<String> progress) {
+  /** Ends the pass by throwing. */
+  interface Guard {
+    void check() throws E2dException;
+  }
+
+  RollingDefrag(
+      CompanionDefrag.Parts parts,
+      DefragSpeed speed,
+      HealthyCluster before,
+      Consumer<String> progress) {
+    this.speed = speed;
     this.parts = parts;
     this.client = parts.client();
     this.before = before;
@@ -55,8 +66,9 @@ final class RollingDefrag {
    * Defragments members, disarms NOSPACE if there is space, and returns what was done.
    *
    * @param wanted asked again before each member
+   * @param guard called between members, because the last one may have been slower than expected
    */
-  List<String> run(Predicate<DefragTarget> wanted) throws E2dException {
+  List<String> run(Predicate<DefragTarget> wanted, Guard guard) throws E2dException {
     try {
       return new ClusterChangeLock(parts.lock(), parts.clock())
           .whileHeld(
@@ -64,7 +76,7 @@ final class RollingDefrag {
               parts.name(),
               "defrag",
               ClusterChangeLock.A_RESTART,
-              lock -> locked(lock, wanted));
+              lock -> locked(lock, wanted, guard));
     } catch (E2dException e) {
       if (done.isEmpty()) {
         throw e;
@@ -74,10 +86,14 @@ final class RollingDefrag {
     }
   }
 
-  private List<String> locked(Lease lock, Predicate<DefragTarget> wanted) throws E2dException {
+  private List<String> locked(Lease lock, Predicate<DefragTarget> wanted, Guard guard)
+      throws E2dException {
     try (Loop renewal = new Loop("the renewal of the lock", Loop.LASTING, LOG::error)) {
       renewal.start("e2d-defrag-lock", LOCK_RENEWAL, LOCK_RENEWAL, () -> renew(lock));
       while (true) {
+        if (!begun.isEmpty() && begun.size() < before.voters().size()) {
+          guard.check();
+        }
         // Listing may take long, so it comes before the health check.
         Map<Long, Duration> leases = client.leases(before.leader().url(), SHORT_LEASE, DEADLINE);
         HealthyCluster now = awaitReady();
@@ -150,6 +166,7 @@ final class RollingDefrag {
             () -> keepAlive(leader, leases, begin));
       }
       client.defragment(member.url(), member.file().onlineTimeout());
+      speed.record(member.file(), parts.since(begin));
     }
     report(
         "%s: %s before, %s after, in %s"
