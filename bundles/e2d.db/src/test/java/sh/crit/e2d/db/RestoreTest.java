@@ -2,17 +2,12 @@ package sh.crit.e2d.db;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -21,10 +16,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.cache.Live;
 import sh.crit.e2d.db.lock.HeldLock;
+import sh.crit.e2d.db.testing.EtcdBackup;
 import sh.crit.e2d.db.testing.SharedEtcd;
 import sh.crit.e2d.db.watch.Changes;
 import sh.crit.e2d.db.watch.Watch;
@@ -77,51 +75,18 @@ class RestoreTest {
     return new Patient(0, "N-" + i, i + "@example.org", "ward " + i % 3, "D" + i % 5, "P" + i);
   }
 
-  private Path backup() {
-    Path snapshot = dir.resolve("backup.db");
-    etcd.etcdctl("snapshot", "save", snapshot.toString());
-    return snapshot;
-  }
-
-  /** Does what e2d does after each restore. */
-  private void restore(Path snapshot) {
-    putBack(
-        snapshot,
-        "--initial-cluster-token=restored",
-        "--bump-revision=1000000",
-        "--mark-compacted");
-    etcd.etcdctl("del", "--prefix", "/_e2d");
-  }
-
-  private void putBack(Path snapshot, String... options) {
-    etcd.kill();
-    try {
-      Files.move(etcd.dataDir, dir.resolve("lost"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    List<String> all = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
-    all.add("--data-dir=" + etcd.dataDir);
-    all.add("--name=" + etcd.name);
-    all.add("--initial-cluster=" + etcd.founder());
-    all.add("--initial-advertise-peer-urls=" + etcd.peerUrl);
-    all.addAll(List.of(options));
-    etcd.tool("etcdutl", all.toArray(String[]::new));
-    etcd.foundAlone().awaitServing();
-  }
-
   @Test
   void tablesAreRestoredAndWritersContinue() {
     for (int i = 1; i <= 40; i++) {
       patients.insert(patient(i));
     }
     List<Patient> before = patients.all();
-    Path snapshot = backup();
+    EtcdBackup backup = EtcdBackup.of(etcd);
     patients.insert(patient(41));
     patients.delete(1);
     patients.update(new Patient(2, "N-lost", "lost@example.org", "lost", "lost", "lost"));
 
-    restore(snapshot);
+    backup.restoreAsE2d();
 
     assertEquals(before, patients.all());
     assertEquals(13, patients.find(Patient::ward, "ward 0").size());
@@ -147,14 +112,14 @@ class RestoreTest {
   @Test
   void watchesAndCachesAreResetByARestore() {
     patients.insert(patient(1));
-    Path snapshot = backup();
+    EtcdBackup backup = EtcdBackup.of(etcd);
     try (Cache<Patient> cache = patients.cache();
         Watch<Patient> watch = patients.query().watch()) {
       assertEquals(1, watch.next(TIMEOUT).orElseThrow().list().size());
       patients.insert(patient(2));
       assertEquals(1, watch.next(TIMEOUT).orElseThrow().list().size());
 
-      restore(snapshot);
+      backup.restoreAsE2d();
 
       Changes<Patient> changes = watch.next(TIMEOUT).orElseThrow();
       assertTrue(changes.reset());
@@ -169,7 +134,7 @@ class RestoreTest {
   void aLowerRevisionOfTheSameClusterIsNoticed() {
     Patient before = patients.insert(patient(1));
     patients.insert(patient(2));
-    Path snapshot = backup();
+    EtcdBackup backup = EtcdBackup.of(etcd);
     for (int i = 0; i < 20; i++) {
       patients.update(new Patient(1, "N-1", "1@example.org", "lost " + i, "", ""));
     }
@@ -179,7 +144,7 @@ class RestoreTest {
         Watch<Patient> watch = patients.query().watch()) {
       assertEquals(2, watch.next(TIMEOUT).orElseThrow().list().size());
 
-      putBack(snapshot);
+      backup.restore();
 
       Changes<Patient> changes = watch.next(TIMEOUT).orElseThrow();
       assertTrue(changes.reset());
@@ -196,12 +161,12 @@ class RestoreTest {
 
   @Test
   void aSavedRevisionThatTheClusterHasNotReachedCausesAReset() {
-    Path snapshot = backup();
+    EtcdBackup backup = EtcdBackup.of(etcd);
     for (int i = 1; i <= 20; i++) {
       patients.insert(patient(i));
     }
     long saved = db.revision();
-    putBack(snapshot, "--initial-cluster-token=restored");
+    backup.restore("--initial-cluster-token=restored");
     patients.insert(patient(1));
     try (Watch<Patient> watch = patients.query().watch(saved)) {
       Changes<Patient> changes = watch.next(TIMEOUT).orElseThrow();
@@ -210,13 +175,77 @@ class RestoreTest {
     }
   }
 
+  private void advanceRevision() {
+    for (int i = 1; i <= 20; i++) {
+      patients.insert(patient(i));
+    }
+  }
+
+  private static void assertDropped(E2dbTable<?> table) {
+    assertEquals(Reason.SCHEMA_DIFFERS, assertThrows(E2dbException.class, table::all).reason());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDroppedTableStaysDropped(boolean asE2d) {
+    E2dbTable<Late> late = db.table(Late.class);
+    db.drop("late");
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    advanceRevision();
+    if (asE2d) {
+      backup.restoreAsE2d();
+    } else {
+      backup.restore();
+    }
+    db.drop("patients");
+    assertDropped(late);
+    assertDropped(patients);
+    assertEquals(List.of(), db.tables());
+  }
+
+  /** e2db 1.0.0 drops a table without a tombstone. */
   @Test
-  void locksAndTablesNewerThanTheBackupAreGone() {
-    Path snapshot = backup();
+  void aDropWithoutATombstoneIsNotTakenForARestore() {
+    E2dbTable<Late> late = db.table(Late.class);
+    etcd.etcdctl("del", "/e2db/default/table/late");
+    assertDropped(late);
+    EtcdBackup.of(etcd).restoreAsE2d();
+    assertDropped(late);
+    assertEquals(0, patients.count());
+    etcd.etcdctl("del", "/e2db/default/table/patients");
+    assertDropped(patients);
+  }
+
+  @Test
+  void theTombstoneOfAPreviousTableIsIgnored() {
+    db.table(Late.class).drop();
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    E2dbTable<Late> late = db.table(Late.class);
+    backup.restoreAsE2d();
+    assertEquals(List.of(), late.all());
+  }
+
+  @Test
+  void aLostTableIsNoticedAfterTheRevisionHasCaughtUp() {
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    E2dbTable<Late> late = db.table(Late.class);
+    late.insert(new Late(1, "lost"));
+    try (Watch<Late> watch = late.query().watch()) {
+      assertEquals(1, watch.next(TIMEOUT).orElseThrow().list().size());
+      backup.restore();
+      advanceRevision();
+      assertEquals(List.of(), late.all());
+      assertTrue(watch.next(TIMEOUT).orElseThrow().reset());
+    }
+  }
+
+  @Test
+  void locksAndRowsNewerThanTheBackupAreGone() {
+    EtcdBackup backup = EtcdBackup.of(etcd);
     E2dbTable<Late> late = db.table(Late.class);
     late.insert(new Late(1, "lost"));
     try (HeldLock lock = db.locks().acquire("nightly", TIMEOUT).orElseThrow()) {
-      restore(snapshot);
+      backup.restoreAsE2d();
       E2dbException lost =
           assertThrows(
               E2dbException.class,
@@ -228,10 +257,8 @@ class RestoreTest {
                       }));
       assertEquals(Reason.LOCK_LOST, lost.reason(), lost::toString);
     }
-    E2dbException gone =
-        assertThrows(E2dbException.class, () -> late.insert(new Late(2, "nowhere")));
-    assertEquals(Reason.SCHEMA_DIFFERS, gone.reason(), gone::toString);
-    assertFalse(db.table(Late.class).get(1).isPresent());
+    late.insert(new Late(2, "new"));
+    assertEquals(List.of(new Late(2, "new")), late.all());
     assertTrue(db.locks().acquire("nightly", TIMEOUT).isPresent());
   }
 }

@@ -71,7 +71,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void anOlderProgramCompletesAnIndexThatItDoesNotKnow(E2dbConfig config) {
+  void anOlderProgramLeavesAnIndexToThoseThatDeclareIt(E2dbConfig config) {
     Layout layout = Layout.lasting(config.namespace());
     try (Etcd etcd = new Etcd(config);
         E2db db = E2db.connect(config)) {
@@ -88,7 +88,7 @@ class TableMaintenanceTest {
               table -> table.state(schemas.refresh(table.model(), table.codec())))) {
         new TableMaintenance(etcd, schemas, transactions, config.operationLimit()).finish(older);
       }
-      assertEquals(List.of(), schemas.tables().get(0).building());
+      assertEquals(List.of("name"), schemas.tables().get(0).building());
       E2dbTable<Newer.Thing> newer = db.table(Newer.Thing.class);
       assertEquals(1, newer.find(Newer.Thing::name, "one").size());
       assertEquals(0, db.reindex(newer));
