@@ -14,14 +14,21 @@ import sh.crit.e2d.db.E2dbException.Reason;
  *     another index
  * @param query distinguishes the query from others
  * @param place the position of the last row
+ * @param samePlan whether all models of the table have the same plan for the query
  */
-record Cursor(long revision, long description, int query, ByteString place) {
-  private static final byte FORM = 1;
+record Cursor(long revision, long description, int query, ByteString place, boolean samePlan) {
+  private static final byte SAME_PLAN = 1;
+
+  /**
+   * e2db 1.0.0 refuses this form. It would look for the position in its own plan, and lose rows.
+   */
+  private static final byte ANY_PLAN = 2;
+
   private static final int HEAD = 1 + 2 * Long.BYTES + Integer.BYTES;
 
   String token() {
     ByteBuffer bytes = ByteBuffer.allocate(HEAD + place.size());
-    bytes.put(FORM).putLong(revision).putLong(description).putInt(query);
+    bytes.put(samePlan ? SAME_PLAN : ANY_PLAN).putLong(revision).putLong(description).putInt(query);
     bytes.put(place.asReadOnlyByteBuffer());
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
@@ -32,9 +39,14 @@ record Cursor(long revision, long description, int query, ByteString place) {
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(token));
-      if (bytes.remaining() > HEAD && bytes.get() == FORM) {
+      byte form = bytes.remaining() > HEAD ? bytes.get() : 0;
+      if (form == SAME_PLAN || form == ANY_PLAN) {
         return new Cursor(
-            bytes.getLong(), bytes.getLong(), bytes.getInt(), ByteString.copyFrom(bytes));
+            bytes.getLong(),
+            bytes.getLong(),
+            bytes.getInt(),
+            ByteString.copyFrom(bytes),
+            form == SAME_PLAN);
       }
       throw bad("is not a page token", null);
     } catch (IllegalArgumentException e) {

@@ -86,13 +86,22 @@ public final class Execution {
    * @param wanted how many will be read at most
    */
   Stream<Placed> placed(ByteString after, long wanted) {
+    if (after != null) {
+      plan = planner.resume(condition, after);
+    }
+    return execute(after, wanted);
+  }
+
+  private Stream<Placed> execute(ByteString after, long wanted) {
     Map<ByteString, Map<String, Object>> pending = reader.pending(table);
     return plan.sort() ? sorted(pending, after, wanted) : ordered(pending, after, wanted);
   }
 
   private Stream<Placed> withoutIndexes(ByteString after, long wanted) {
-    plan = planner.withoutIndexes(condition);
-    return placed(after, wanted);
+    Planner.Plan rows = planner.withoutIndexes(condition);
+    // A later page only looks for gaps if it continues a sort in memory.
+    plan = after == null ? rows : rows.sorted();
+    return execute(after, wanted);
   }
 
   /** Reads no further than the caller does, so that a transaction depends on nothing else. */

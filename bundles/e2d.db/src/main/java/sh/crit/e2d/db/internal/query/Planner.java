@@ -1,11 +1,13 @@
 package sh.crit.e2d.db.internal.query;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.db.internal.model.FieldPath;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.schema.TableState;
+import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /** Chooses where to read the rows of a query. */
@@ -42,6 +44,28 @@ final class Planner {
   Plan withoutIndexes(BoundFilter condition) {
     List<BoundFilter> terms = terms(condition);
     return plan(terms, candidate(Optional.empty(), terms));
+  }
+
+  /**
+   * Returns the plan that continues after a position, which may come from a model with other
+   * indexes. The position is the key of a row or of an index entry, unless the rows were sorted in
+   * memory.
+   */
+  Plan resume(BoundFilter condition, ByteString place) {
+    List<BoundFilter> terms = terms(condition);
+    Optional<IndexModel> index =
+        table.indexes(state).stream()
+            .filter(one -> !state.building().contains(one.name()))
+            .filter(one -> place.startsWith(table.index(one)))
+            .findFirst();
+    Plan scan = plan(terms, candidate(index, terms));
+    List<KeyRange> ranges = scan.accesses().get(0).ranges();
+    if (scan.sort() || ranges.stream().noneMatch(range -> range.holds(place))) {
+      return plan(condition).sorted();
+    }
+    // The first page has found no gaps at this revision.
+    return new Plan(
+        List.of(new AccessPath(index, ranges, IndexGaps.NONE)), scan.used(), scan.left(), false);
   }
 
   private Plan plan(List<BoundFilter> terms, Candidate best) {
@@ -108,6 +132,10 @@ final class Planner {
    */
   record Plan(
       List<AccessPath> accesses, List<BoundFilter> used, BoundFilter.And left, boolean sort) {
+    Plan sorted() {
+      return new Plan(accesses, used, left, true);
+    }
+
     /** Whether every row in the ranges matches. */
     boolean exact() {
       return left.of().isEmpty() && accesses.size() == 1;

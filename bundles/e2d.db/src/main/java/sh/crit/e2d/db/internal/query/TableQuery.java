@@ -166,6 +166,10 @@ public final class TableQuery<T> implements Query<T> {
             return next(reader, size, last);
           });
     }
+    if (last.description() > table.state().revision()) {
+      // The token may come from a program that has seen a newer description. This reads it again.
+      scope.read(table, reader -> reader.keys(table, List.of(table.removals())));
+    }
     return scope.readAt(table, last.revision(), reader -> next(reader, size, last));
   }
 
@@ -189,11 +193,13 @@ public final class TableQuery<T> implements Query<T> {
   private Cursor cursor(Reader reader, ByteString place) {
     String query = condition().identity() + " " + spec.order() + " " + spec.reverse();
     String secret = reader.state(table).writing();
+    boolean fullScan = spec.order().isEmpty() && spec.filter().equals(QuerySpec.ALL.filter());
     return new Cursor(
         reader.revision(),
         reader.state(table).revision(),
         table.codec().fingerprint(secret, query),
-        table.codec().sealPlace(secret, place));
+        table.codec().sealPlace(secret, place),
+        fullScan || table.indexes(reader.state(table)).isEmpty());
   }
 
   private ByteString placeOf(Cursor cursor) {
