@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeRequest.SortOrder;
 import io.etcd.jetcd.api.RangeResponse;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,7 +28,10 @@ import sh.crit.e2d.db.internal.txn.Reader;
  */
 final class Mirror implements Reader {
   private final OpenTable table;
-  private final TableState state;
+
+  /** Unique indexes with duplicates count as building, so that queries avoid them. */
+  private TableState state;
+
   private final BoundFilter condition;
   private final NavigableMap<ByteString, KeyValue> keys = new TreeMap<>(KeyBytes.ORDER);
 
@@ -72,6 +76,7 @@ final class Mirror implements Reader {
   void replace(List<KeyValue> rows) {
     List<DecodedRow> fresh = read(rows.stream());
     keys.clear();
+    state = state.withBuilding(Set.of());
     objects.clear();
     fresh.forEach(this::put);
   }
@@ -113,11 +118,16 @@ final class Mirror implements Reader {
 
   private void put(DecodedRow fresh) {
     keys.put(fresh.row().getKey(), fresh.row());
-    fresh
-        .entries()
-        .forEach(
-            (key, value) ->
-                keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).build()));
+    fresh.entries().forEach(this::putEntry);
+  }
+
+  private void putEntry(ByteString key, ByteString value) {
+    if (keys.put(key, KeyValue.newBuilder().setKey(key).setValue(value).build()) != null) {
+      // Rows that are older than a unique constraint may share a value, but not its entry.
+      Set<String> incomplete = new HashSet<>(state.building());
+      incomplete.add(table.indexOf(key).orElseThrow().name());
+      state = state.withBuilding(incomplete);
+    }
   }
 
   /** Returns the row with a key as an object, which others may have too if it is immutable. */

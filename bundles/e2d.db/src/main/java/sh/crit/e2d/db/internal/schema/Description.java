@@ -159,6 +159,20 @@ record Description(
     return !building.isEmpty() || !dropping.isEmpty() || migrating.isPresent();
   }
 
+  /** Whether work remains for a program with that model. */
+  boolean unfinished(TableModel model) {
+    List<String> others = leftToOthers(model);
+    boolean ownIndexes = others.size() < building.size();
+    boolean rows = secrets.size() > 1 || (migrating.isPresent() && others.isEmpty());
+    return ownIndexes || rows || !dropping.isEmpty();
+  }
+
+  /** Returns the names of the incomplete indexes that a model lacks. */
+  List<String> leftToOthers(TableModel model) {
+    List<String> own = model.indexes().stream().map(IndexModel::name).toList();
+    return building.stream().filter(name -> !own.contains(name)).toList();
+  }
+
   /** Returns what every operation of a program with that model needs to know of it. */
   TableState state(long revision, TableModel model) {
     Description own = of(model, codec);
@@ -167,7 +181,7 @@ record Description(
     List<IndexModel> moreIndexes = List.of();
     if (!own.indexes.keySet().containsAll(indexes.keySet())) {
       moreIndexes =
-          DescribedModel.of(info()).indexes().stream()
+          DescribedModel.allIndexes(info()).stream()
               .filter(index -> !own.indexes.containsKey(index.name()))
               .toList();
     }
@@ -190,8 +204,7 @@ record Description(
     Set<String> allRequired = new LinkedHashSet<>(required);
     allRequired.addAll(stored.required);
     Map<String, String> allIndexes = new LinkedHashMap<>(indexes);
-    DescribedModel.of(stored.info())
-        .indexes()
+    DescribedModel.allIndexes(stored.info())
         .forEach(index -> allIndexes.putIfAbsent(index.name(), index.describe()));
     return new Description(
         table,

@@ -127,22 +127,15 @@ final class Repair {
       wrong.put(row.found().getKey(), row.bytes());
     }
     Iterator<Optional<KeyValue>> found = entries.iterator();
-    row.entries()
-        .forEach(
-            (place, value) -> {
-              Optional<KeyValue> entry = found.next();
-              if (table.isUnique(place)) {
-                ByteString first = claimed.put(place, row.key());
-                if (first != null) {
-                  throw notUnique(table, place, first, row.key());
-                }
-                entry.ifPresent(there -> requireOf(attempt, table, row.key(), there));
-              }
-              if (entry.isEmpty() || !entry.get().getValue().equals(value)) {
-                wrong.put(place, value);
-                attempt.rely(table, place, entry);
-              }
-            });
+    for (Map.Entry<ByteString, ByteString> wanted : row.entries().entrySet()) {
+      ByteString place = wanted.getKey();
+      Optional<KeyValue> entry = found.next();
+      boolean correct = entry.isPresent() && entry.get().getValue().equals(wanted.getValue());
+      if (claim(attempt, table, row.key(), place, entry, claimed) && !correct) {
+        wrong.put(place, wanted.getValue());
+        attempt.rely(table, place, entry);
+      }
+    }
     if (!wrong.isEmpty()) {
       attempt.rely(table, row.found().getKey(), Optional.of(row.found()));
       wrong.forEach((key, value) -> attempt.raw(table, key, value));
@@ -151,15 +144,40 @@ final class Repair {
     return wrong.size();
   }
 
-  /** An entry of another row is a conflict only if that row still has the value. */
-  private static void requireOf(Attempt attempt, OpenTable table, ByteString key, KeyValue entry) {
-    if (table.owner(entry.getValue()).equals(key)) {
-      return;
+  /**
+   * Claims an entry for a row.
+   *
+   * @return false if the row has a duplicate in a new constraint that this model lacks
+   * @throws E2dbException NOT_UNIQUE for a duplicate in any other constraint
+   */
+  private static boolean claim(
+      Attempt attempt,
+      OpenTable table,
+      ByteString key,
+      ByteString place,
+      Optional<KeyValue> entry,
+      Map<ByteString, ByteString> claimed) {
+    if (!table.isUnique(place)) {
+      return true;
     }
-    Optional<ByteString> holder = attempt.holder(table, entry);
-    if (holder.isPresent()) {
-      throw notUnique(table, entry.getKey(), holder.get(), key);
+    // An entry of another row is a conflict only if that row still has the value.
+    Optional<ByteString> holder =
+        Optional.ofNullable(claimed.get(place))
+            .or(
+                () ->
+                    entry
+                        .filter(there -> !table.owner(there.getValue()).equals(key))
+                        .flatMap(there -> attempt.holder(table, there)));
+    if (holder.isEmpty()) {
+      claimed.put(place, key);
+      return true;
     }
+    if (attempt.state(table).leftToOthers().stream()
+        .map(table::index)
+        .anyMatch(place::startsWith)) {
+      return false;
+    }
+    throw notUnique(table, place, holder.get(), key);
   }
 
   static E2dbException notUnique(
@@ -171,8 +189,8 @@ final class Repair {
             + one.toStringUtf8()
             + " and "
             + other.toStringUtf8()
-            + " have the same value; change one of them, if necessary in the table as it is opened"
-            + " with TableOptions.inBackground, and open it again");
+            + " have the same value; change one of them with the previous model, and open the table"
+            + " again. If no model can open it, use TableOptions.inBackground to change the row");
   }
 
   private static IndexModel indexOf(OpenTable table, ByteString entry) {

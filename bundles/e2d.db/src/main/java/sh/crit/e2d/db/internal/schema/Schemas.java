@@ -3,6 +3,8 @@ package sh.crit.e2d.db.internal.schema;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.ArrayList;
@@ -37,14 +39,20 @@ public final class Schemas {
   record Stored(Description description, long revision) {}
 
   Optional<Stored> read(String table) {
-    return read(table, 0);
+    return lookUp(table, 0).stored();
   }
 
+  /** A description, if there is one, and the header of etcd's response. */
+  record Lookup(Optional<Stored> stored, ResponseHeader header) {}
+
   /** Reads it at a revision, 0 for the newest. */
-  private Optional<Stored> read(String table, long revision) {
+  Lookup lookUp(String table, long revision) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(layout.table(table)).setRevision(revision).build();
-    return etcd.range(request).getKvsList().stream().findFirst().map(kv -> stored(table, kv));
+    RangeResponse response = etcd.range(request);
+    return new Lookup(
+        response.getKvsList().stream().findFirst().map(kv -> stored(table, kv)),
+        response.getHeader());
   }
 
   private static Stored stored(String table, KeyValue kv) {
@@ -65,14 +73,25 @@ public final class Schemas {
         : Optional.empty();
   }
 
-  /** Deletes a description unless it has changed meanwhile. */
+  /**
+   * Deletes a description unless it has changed meanwhile. The key of removals remains as a
+   * tombstone, which tells a dropped table from one that a restore took back.
+   */
   void remove(String table, long since) {
     ByteString key = layout.table(table);
     etcd.repeatable(
         TxnRequest.newBuilder()
             .addCompare(Requests.changedAt(key, since))
             .addSuccess(Requests.delete(key))
+            .addSuccess(Requests.put(layout.removals(table), ByteString.EMPTY))
             .build());
+  }
+
+  /** Returns the revision at which a missing table was dropped; 0 if it has no tombstone. */
+  long droppedAt(String table) {
+    RangeResponse found =
+        etcd.range(RangeRequest.newBuilder().setKey(layout.removals(table)).build());
+    return found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
   }
 
   /** The model of a table whose class is unknown. */
@@ -243,7 +262,11 @@ public final class Schemas {
 
   /** Returns the description, if it still matches model and secrets. */
   Stored check(TableModel model, RowCodec codec) {
-    Stored found = read(model.name()).orElseThrow(() -> gone(model.name(), "has been dropped"));
+    return check(read(model.name()), model, codec);
+  }
+
+  static Stored check(Optional<Stored> stored, TableModel model, RowCodec codec) {
+    Stored found = stored.orElseThrow(() -> gone(model.name(), "has been dropped"));
     if (found.description().dropped()) {
       throw gone(model.name(), "is being dropped");
     }
@@ -258,7 +281,7 @@ public final class Schemas {
     return found;
   }
 
-  private static boolean matches(Description stored, TableModel model, RowCodec codec) {
+  static boolean matches(Description stored, TableModel model, RowCodec codec) {
     Description own = Description.of(model, codec.codecName()).with(stored);
     return new SchemaDiff(stored, own).none();
   }
@@ -270,7 +293,9 @@ public final class Schemas {
    */
   public Optional<TableState> at(long revision, TableModel model, RowCodec codec) {
     Optional<Stored> found =
-        read(model.name(), revision).filter(then -> matches(then.description(), model, codec));
+        lookUp(model.name(), revision)
+            .stored()
+            .filter(then -> matches(then.description(), model, codec));
     found.ifPresent(then -> mustKnowSecrets(codec, then.description()));
     return found.map(then -> then.description().state(then.revision(), model));
   }

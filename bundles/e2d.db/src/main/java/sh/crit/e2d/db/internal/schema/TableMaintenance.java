@@ -16,6 +16,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 import sh.crit.e2d.db.internal.model.IndexModel;
 import sh.crit.e2d.db.internal.txn.KeyRange;
+import sh.crit.e2d.db.internal.txn.LastSeen;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
 import sh.crit.e2d.db.internal.txn.Transactions;
@@ -32,16 +33,18 @@ public final class TableMaintenance {
   private final Etcd etcd;
   private final Schemas schemas;
   private final Repair repair;
+  private final Transactions transactions;
 
   public TableMaintenance(
       Etcd etcd, Schemas schemas, Transactions transactions, int operationLimit) {
     this.etcd = etcd;
     this.schemas = schemas;
+    this.transactions = transactions;
     this.repair = new Repair(transactions, operationLimit);
   }
 
   /**
-   * Completes a migration: rewrites rows, builds indexes, and deletes old entries.
+   * Completes a migration: rewrites rows, builds the model's indexes, and deletes old entries.
    *
    * @throws E2dbException SCHEMA_DIFFERS if the table's model has changed meanwhile; NOT_UNIQUE
    */
@@ -50,15 +53,19 @@ public final class TableMaintenance {
     LOGGER.info(
         "table {}: migrating rows and indexes to version {}", name, table.model().version());
     while (true) {
+      if (!table.dropped()) {
+        transactions.refresh(table);
+      }
+      LastSeen since = table.seen();
       // With another model, indexes could be missing here and be recorded as complete.
       Schemas.Stored at = schemas.check(table.model(), table.codec());
       Description now = at.description();
       table.state(now.state(at.revision(), table.model()));
-      if (!now.unfinished()) {
+      if (!now.unfinished(table.model())) {
         return;
       }
-      now.migrating().ifPresent(from -> rows(table, from, key -> note(now, key)));
-      for (IndexModel index : table.indexes(table.state())) {
+      now.migrating().ifPresent(from -> rows(table, from, key -> note(table, since, now, key)));
+      for (IndexModel index : table.model().indexes()) {
         if (now.building().contains(index.name())) {
           sweep(table, index);
         }
@@ -69,7 +76,7 @@ public final class TableMaintenance {
             name,
             still -> still.dropping().contains(place));
       }
-      done(table, now);
+      done(table, since, now);
     }
   }
 
@@ -79,29 +86,42 @@ public final class TableMaintenance {
    * @throws E2dbException SCHEMA_DIFFERS if the table's model has changed meanwhile
    */
   boolean isFinished(OpenTable table) {
-    return !schemas.check(table.model(), table.codec()).description().unfinished();
+    return !schemas.check(table.model(), table.codec()).description().unfinished(table.model());
   }
 
   /** Records that the work is complete, unless there is more by now. */
-  private void done(OpenTable table, Description begun) {
-    Description finished = begun.with(List.of(), List.of(), Optional.empty());
+  private void done(OpenTable table, LastSeen since, Description begun) {
+    List<String> others = begun.leftToOthers(table.model());
+    Description finished =
+        begun.with(others, List.of(), others.isEmpty() ? Optional.empty() : begun.migrating());
     // The last step of a rotation: the new secret's entries are complete, and the former one's are
     // deleted.
     Description next =
         begun.secrets().size() > 1
             ? finished.rotated(
-                table.model().indexes().stream().filter(IndexModel::encrypted).toList())
+                table.indexes(table.state()).stream().filter(IndexModel::encrypted).toList())
             : finished;
-    schemas
-        .read(begun.table())
+    unlessRestored(table, since)
         .filter(found -> found.description().asksFor(begun))
         .ifPresent(found -> schemas.write(next, found.revision()));
   }
 
+  /** Reads the description; empty if a restore may have taken back a part of the work. */
+  private Optional<Schemas.Stored> unlessRestored(OpenTable table, LastSeen since) {
+    LastSeen last = table.seen();
+    Schemas.Lookup now = schemas.lookUp(table.model().name(), 0);
+    boolean restored =
+        last.showsRestore(now.header()) || table.seen().restores() != since.restores();
+    return restored ? Optional.empty() : now.stored();
+  }
+
   /** Records how far a migration has come, so that another process can continue it. */
-  private void note(Description begun, ByteString key) {
-    schemas
-        .read(begun.table())
+  private void note(OpenTable table, LastSeen since, Description begun, ByteString key) {
+    if (!begun.leftToOthers(table.model()).isEmpty()) {
+      // The programs that declare those indexes still have to check these rows for duplicates.
+      return;
+    }
+    unlessRestored(table, since)
         .ifPresent(
             at ->
                 at.description()
@@ -122,7 +142,7 @@ public final class TableMaintenance {
     while (true) {
       Schemas.Stored at = schemas.check(table.model(), table.codec());
       Description now = at.description();
-      if (now.unfinished()) {
+      if (now.unfinished(table.model())) {
         finish(table);
       } else if (now.secrets().isEmpty() || now.secrets().equals(List.of(wanted))) {
         return begun;
@@ -146,15 +166,18 @@ public final class TableMaintenance {
   }
 
   /**
-   * Does the same, and checks that the rows satisfy new unique constraints.
+   * Does the same, and checks that the rows satisfy the model's new unique constraints.
    *
    * @throws E2dbException BAD_VALUE, NOT_UNIQUE
    */
   public void dryRunWithUnique(OpenTable next) {
-    if (!next.hasNewUnique(next.state())) {
+    TableState all = next.state();
+    TableState own =
+        new TableState(all.revision(), all.building(), all.secrets(), TableState.Others.NONE);
+    if (!next.hasNewUnique(own)) {
       dryRun(next);
     } else {
-      new UniqueValues(etcd, next, next.state())
+      new UniqueValues(etcd, next, own)
           .repeated(
               (place, rows) -> {
                 throw Repair.notUnique(next, place, rows.get(0), rows.get(1));

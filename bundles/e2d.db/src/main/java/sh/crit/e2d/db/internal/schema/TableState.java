@@ -20,7 +20,6 @@ public record TableState(long revision, Set<String> building, List<String> secre
    * nevertheless.
    *
    * @param fields their paths
-   * @param indexes none of them is encrypted
    */
   public record Others(Set<String> fields, List<IndexModel> indexes) {
     public static final Others NONE = new Others(Set.of(), List.of());
@@ -34,6 +33,15 @@ public record TableState(long revision, Set<String> building, List<String> secre
   public TableState {
     building = Set.copyOf(building);
     secrets = List.copyOf(secrets);
+  }
+
+  public TableState withBuilding(Set<String> incomplete) {
+    return new TableState(revision, incomplete, secrets, others);
+  }
+
+  /** Returns the incomplete indexes that the model lacks. Programs that declare them build them. */
+  List<IndexModel> leftToOthers() {
+    return others.indexes().stream().filter(index -> building.contains(index.name())).toList();
   }
 
   /** Returns the secret whose entries are complete. */

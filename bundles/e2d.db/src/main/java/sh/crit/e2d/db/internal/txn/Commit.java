@@ -179,6 +179,7 @@ final class Commit {
 
   /** Updates the cached state of the tables. */
   void applied(long revision) {
+    attempt.tables().forEach(table -> table.seenAt(revision));
     for (WriteSet writes : attempt.written()) {
       if (writes.sequence() != null && writes.last() > writes.sequence().last()) {
         writes.table().sequence(new Sequence(writes.last(), revision));

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Index;
+import sh.crit.e2d.db.TableOptions;
 import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.key.KeyBytes;
@@ -37,6 +38,8 @@ public final class OpenTable {
   private final Layout layout;
   private final RowCodec codec;
   private final ByteString rows;
+  private final TableOptions options;
+  private final AtomicReference<LastSeen> seen = new AtomicReference<>(LastSeen.NEVER);
   private volatile TableState state;
   private volatile Sequence sequence;
   private volatile boolean dropped;
@@ -55,6 +58,12 @@ public final class OpenTable {
   public record Sequence(long last, long revision) {}
 
   public OpenTable(TableModel model, Layout layout, RowCodec codec, TableState state) {
+    this(model, layout, codec, state, TableOptions.none());
+  }
+
+  public OpenTable(
+      TableModel model, Layout layout, RowCodec codec, TableState state, TableOptions options) {
+    this.options = options;
     this.model = model;
     this.layout = layout;
     this.codec = codec;
@@ -70,6 +79,31 @@ public final class OpenTable {
     return codec;
   }
 
+  public TableOptions options() {
+    return options;
+  }
+
+  public LastSeen seen() {
+    return seen.get();
+  }
+
+  /** Stores where it was seen, unless another thread has noticed a restore meanwhile. */
+  public void seen(LastSeen now) {
+    seen.updateAndGet(last -> last.restores() == now.restores() ? now : last);
+  }
+
+  /** Records that it existed at a revision. */
+  void seenAt(long revision) {
+    seen.updateAndGet(last -> last.atLeast(revision));
+  }
+
+  /** Counts a restore, and forgets the cached values that it may have taken back. */
+  public LastSeen restored() {
+    sequence = null;
+    uniqueValues.set(null);
+    return seen.updateAndGet(LastSeen::restored);
+  }
+
   public RangeEnds ends() {
     return ends;
   }
@@ -81,10 +115,10 @@ public final class OpenTable {
 
   /** Stores a newer state. */
   public void state(TableState newer) {
-    state = newer;
-    if (!hasNewUnique(newer)) {
+    if (!hasNewUnique(newer) || !newer.building().equals(state.building())) {
       uniqueValues.set(null);
     }
+    state = newer;
   }
 
   /** Whether it was dropped through this object, so that its next use is to create it. */

@@ -70,16 +70,19 @@ public final class SnapshotReader implements Reader {
       txn.addCompare(Requests.changedAt(table.description(), state(table).revision()));
     }
     requests.forEach(request -> txn.addSuccess(Requests.range(request.build())));
+    LastSeen seen = table.seen();
     TxnResponse response = etcd.repeatable(txn.build());
     // An index may have been completed only after this revision.
     boolean later = revision != 0 && state(table).revision() > revision;
-    if (!response.getSucceeded() || (check && later)) {
+    boolean outdated = later || seen.showsRestore(response.getHeader());
+    if (!response.getSucceeded() || (check && outdated)) {
       throw new Conflict("the description of " + table.model().name());
     }
     checked.add(table);
     cluster = response.getHeader().getClusterId();
     if (revision == 0) {
       revision = response.getHeader().getRevision();
+      table.seenAt(revision);
     }
     return response.getResponsesList().stream().map(ResponseOp::getResponseRange).toList();
   }

@@ -2,7 +2,6 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnResponse;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -115,12 +114,13 @@ public final class Transactions implements AutoCloseable {
     } finally {
       attempt.end(committed);
     }
-    refreshAll(attempt.tables());
+    attempt.tables().forEach(refresh);
     return new Result<>(null, problem);
   }
 
-  private void refreshAll(Set<OpenTable> tables) {
-    tables.forEach(refresh);
+  /** Reads a table's description again, and throws if the table no longer matches. */
+  public void refresh(OpenTable table) {
+    refresh.accept(table);
   }
 
   private void pause(int tried) {

@@ -142,6 +142,10 @@ public final class Feed implements AutoCloseable {
     }
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   private void throwIfClosed() {
     if (closed) {
       disconnect();

@@ -23,6 +23,9 @@ public final class TableFeed implements AutoCloseable {
   private final Feed feed;
   private volatile long cluster;
 
+  /** How many restores the table had noticed when the rows were read. */
+  private volatile long restores;
+
   /**
    * See {@link Feed}.
    *
@@ -33,16 +36,21 @@ public final class TableFeed implements AutoCloseable {
     this.table = table;
     this.rows = rows;
     this.feed = new Feed(etcd, rows, after);
+    this.restores = table.seen().restores();
   }
 
   /** See {@link Feed#restart}. */
   public void restart(long after, long of) {
     feed.restart(after, of);
     cluster = of;
+    restores = table.seen().restores();
   }
 
   /** See {@link Feed#next}. */
   public Optional<Revision> next(long nanos) {
+    if (missedRestore() && !feed.isClosed()) {
+      throw new E2dbException(Reason.COMPACTED, "", "the cluster was restored from a backup");
+    }
     try {
       Optional<Revision> next = feed.next(nanos);
       cluster = feed.cluster();
@@ -65,7 +73,12 @@ public final class TableFeed implements AutoCloseable {
 
   /** Whether the cluster was restored from a backup since the rows were read. */
   public boolean isOutdated() {
-    return cluster == 0;
+    return cluster == 0 || missedRestore();
+  }
+
+  /** The watch cannot notice a restore if the revision has caught up before it reconnects. */
+  private boolean missedRestore() {
+    return restores != table.seen().restores();
   }
 
   /**
@@ -79,7 +92,7 @@ public final class TableFeed implements AutoCloseable {
    */
   public Optional<Long> unchanged(long since) {
     long of = cluster;
-    if (of == 0) {
+    if (of == 0 || missedRestore()) {
       return Optional.empty();
     }
     TxnResponse answer =
