@@ -25,7 +25,7 @@ import sh.crit.e2d.db.internal.model.TableModel;
 import sh.crit.e2d.db.internal.schema.BackgroundMaintenance;
 import sh.crit.e2d.db.internal.schema.Schemas;
 import sh.crit.e2d.db.internal.schema.TableMaintenance;
-import sh.crit.e2d.db.internal.schema.TableState;
+import sh.crit.e2d.db.internal.schema.TableOpener;
 import sh.crit.e2d.db.internal.txn.Attempt;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
@@ -42,6 +42,7 @@ public final class DefaultE2db implements E2db {
   private final Transactions transactions;
   private final TableMaintenance maintenance;
   private final BackgroundMaintenance background;
+  private final TableOpener opener;
   private final LockService locks;
   private final Expiry expiry;
   private final DirectCalls calls;
@@ -63,6 +64,7 @@ public final class DefaultE2db implements E2db {
     this.transactions = new Transactions(etcd, layout, config, this::refresh);
     this.maintenance = new TableMaintenance(etcd, schemas, transactions, config.operationLimit());
     this.background = new BackgroundMaintenance(etcd, maintenance);
+    this.opener = new TableOpener(schemas, maintenance, background);
     this.whole = new TableAdmin(maintenance, running, config.operationLimit());
     this.locks = new LockService(etcd, layout);
     this.expiry = new Expiry(etcd);
@@ -94,27 +96,7 @@ public final class DefaultE2db implements E2db {
               + " TableOptions.withSecrets, or drop the annotation");
     }
     IgnoredAnnotations.check(model, schemas::fields);
-    TableState state =
-        schemas.open(
-            model,
-            codec,
-            options,
-            next -> {
-              OpenTable changed = new OpenTable(model, layout, codec, next);
-              if (options.background()) {
-                maintenance.dryRun(changed);
-              } else {
-                maintenance.dryRunWithUnique(changed);
-              }
-            });
-    OpenTable table = new OpenTable(model, layout, codec, state);
-    if (schemas.unfinished(model.name())) {
-      if (options.background()) {
-        background.begin(table);
-      } else {
-        maintenance.finish(table);
-      }
-    }
+    OpenTable table = opener.open(model, codec, options);
     if (model.expires().isPresent()) {
       expiry.begin(new TableView<>(table, type, new Standalone(quiet), whole));
     }
@@ -122,11 +104,7 @@ public final class DefaultE2db implements E2db {
   }
 
   private void refresh(OpenTable table) {
-    if (table.dropped()) {
-      schemas.create(table.model(), table.codec());
-      table.dropped(false);
-    }
-    table.state(schemas.refresh(table.model(), table.codec()));
+    opener.refresh(table);
   }
 
   @Override

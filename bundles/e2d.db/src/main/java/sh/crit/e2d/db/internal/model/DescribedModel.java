@@ -39,8 +39,13 @@ public final class DescribedModel {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        described.indexes(),
+        described.indexes().stream().filter(index -> !index.encrypted()).toList(),
         false);
+  }
+
+  /** Returns the indexes including the encrypted ones, for programs that have the secret. */
+  public static List<IndexModel> allIndexes(TableInfo info) {
+    return new DescribedModel(info).indexes();
   }
 
   /**
@@ -87,6 +92,10 @@ public final class DescribedModel {
                     "is used in the table's description, but not defined there; use a newer e2db"));
   }
 
+  private FieldPath indexed(String name) {
+    return info.isEncrypted(name) ? path(name).asEncrypted() : path(name);
+  }
+
   private List<IndexModel> indexes() {
     Map<String, IndexModel> indexes = new LinkedHashMap<>();
     info.indexes()
@@ -96,13 +105,13 @@ public final class DescribedModel {
               if (index.matches()) {
                 List<String> fields = List.of(index.group(2).split(",", -1));
                 boolean known = fields.stream().allMatch(f -> path(f).scalar().isPresent());
-                if (known && fields.stream().noneMatch(info::isEncrypted)) {
+                if (known) {
                   indexes.put(
                       name,
                       new IndexModel(
                           name,
                           index.group(1).equals("unique"),
-                          fields.stream().map(this::path).toList(),
+                          fields.stream().map(this::indexed).toList(),
                           index.group(3) == null ? Index.Holds.ROW : Index.Holds.KEY));
                 }
               }
