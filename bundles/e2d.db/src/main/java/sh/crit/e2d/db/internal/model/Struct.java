@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Id;
@@ -142,11 +143,25 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
       throw new E2dbException(
           Reason.BAD_DATA,
           java.getSimpleName(),
-          "its constructor refuses the values from etcd: " + e.getCause().getMessage(),
+          "its constructor refuses the values from etcd: "
+              + e.getCause().getMessage()
+              + nullHint(values),
           e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(maker + " was usable a moment ago", e);
     }
+  }
+
+  /** A record that refuses null, as Kotlin's do, cannot read rows that are older than a field. */
+  private String nullHint(Object[] values) {
+    List<String> absent =
+        IntStream.range(0, values.length)
+            .filter(i -> values[i] == null)
+            .mapToObj(i -> fields.get(i).name())
+            .toList();
+    return absent.isEmpty()
+        ? ""
+        : "; the row lacks " + absent + "; allow null in a new field, or set it in a migration";
   }
 
   /**

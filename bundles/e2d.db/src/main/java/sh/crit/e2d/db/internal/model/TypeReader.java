@@ -9,6 +9,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -186,6 +187,10 @@ final class TypeReader {
     if (type instanceof Class<?> plain) {
       return plain(owner, field, plain);
     }
+    if (type instanceof WildcardType wildcard && wildcard.getLowerBounds().length == 0) {
+      // Kotlin compiles "var roles: List<Role>" to a field of the type List<? extends Role>.
+      return type(owner, field, wildcard.getUpperBounds()[0]);
+    }
     if (type instanceof ParameterizedType generic) {
       Type[] of = generic.getActualTypeArguments();
       Object raw = generic.getRawType();
@@ -236,6 +241,9 @@ final class TypeReader {
   }
 
   private static E2dbException unsupported(Class<?> owner, String field, Type type) {
+    if (field.endsWith("$delegate")) {
+      return bad(owner, field, "a delegated property cannot be stored; add @delegate:Transient");
+    }
     return bad(
         owner,
         field,
@@ -261,7 +269,12 @@ final class TypeReader {
       open(type, "", maker);
       return maker;
     } catch (NoSuchMethodException e) {
-      throw bad(type, "", "has no constructor without parameters; add one, or make it a record");
+      throw bad(
+          type,
+          "",
+          "has no constructor without parameters; add one, or make it a record. In Kotlin, give"
+              + " every property a default value, and avoid value classes. With Lombok, add"
+              + " @NoArgsConstructor(force = true) and @AllArgsConstructor");
     }
   }
 
