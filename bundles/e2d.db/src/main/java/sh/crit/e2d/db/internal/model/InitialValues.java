@@ -1,0 +1,60 @@
+package sh.crit.e2d.db.internal.model;
+
+import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Finds the fields that a class initializes: by an initializer, a default value in Kotlin, or
+ * Lombok's {@code @Builder.Default}.
+ *
+ * <p>These values are never used for a field that a row lacks. A null is stored by omitting the
+ * field, and filters, indexes and other programs see only what is stored.
+ */
+public final class InitialValues {
+  private InitialValues() {}
+
+  /**
+   * A field whose initial value differs from what a row without the field reads as.
+   *
+   * @param missing what such a row reads as
+   */
+  public record Initialized(String path, Object missing) {}
+
+  /** Returns such fields, also those of embedded objects, if their path is wanted. */
+  public static List<Initialized> find(Struct row, Predicate<String> wanted) {
+    return find("", row, wanted);
+  }
+
+  private static List<Initialized> find(String prefix, Struct struct, Predicate<String> wanted) {
+    List<Initialized> found = new ArrayList<>();
+    for (FieldModel field : struct.fields()) {
+      String path = prefix + field.name();
+      if (wanted.test(path) && isInitialized(struct, field)) {
+        found.add(new Initialized(path, field.type().missing()));
+      }
+      field.type().objects().ifPresent(inner -> found.addAll(find(path + ".", inner, wanted)));
+    }
+    return found;
+  }
+
+  private static boolean isInitialized(Struct struct, FieldModel field) {
+    return newInstance(struct.java())
+        .map(field::get)
+        .filter(value -> !value.equals(field.type().missing()))
+        .isPresent();
+  }
+
+  /** Kotlin also gives a record this constructor if all its properties have default values. */
+  private static Optional<Object> newInstance(Class<?> type) {
+    try {
+      Constructor<?> constructor = type.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      return Optional.of(constructor.newInstance());
+    } catch (ReflectiveOperationException e) {
+      return Optional.empty();
+    }
+  }
+}

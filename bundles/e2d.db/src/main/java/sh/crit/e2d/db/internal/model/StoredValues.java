@@ -1,0 +1,38 @@
+package sh.crit.e2d.db.internal.model;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Looks up a field in a document, also if the model lacks it or it is inside a collection. */
+public final class StoredValues {
+  private StoredValues() {}
+
+  /**
+   * Returns whether the field has a value, once for each object in the document that can hold it.
+   *
+   * @param path as in the table's description; the model must have all its parts except the last
+   */
+  public static List<Boolean> present(Struct row, Map<String, Object> document, String path) {
+    return presentIn(row, document, path).toList();
+  }
+
+  private static Stream<Boolean> presentIn(ValueType type, Object stored, String path) {
+    if (stored == null) {
+      return Stream.empty();
+    }
+    if (type instanceof ContainerType.OfOptional optional) {
+      return presentIn(optional.held(), stored, path);
+    }
+    if (type instanceof ContainerType container) {
+      Collection<?> elements = stored instanceof Map<?, ?> map ? map.values() : (List<?>) stored;
+      return elements.stream().flatMap(element -> presentIn(container.held(), element, path));
+    }
+    String[] steps = path.split("\\.", 2);
+    Object value = ((Map<?, ?>) stored).get(steps[0]);
+    return steps.length == 1
+        ? Stream.of(value != null)
+        : presentIn(((Struct) type).field(steps[0]).orElseThrow().type(), value, steps[1]);
+  }
+}

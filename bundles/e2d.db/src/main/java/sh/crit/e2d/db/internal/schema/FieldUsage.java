@@ -1,0 +1,42 @@
+package sh.crit.e2d.db.internal.schema;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Which rows have a value in one field. For one thread. */
+final class FieldUsage {
+  /** This many consecutive inserts may omit a field by chance. */
+  private static final int CHANCE = 2;
+
+  private final SortedMap<Long, Boolean> byCreateRevision = new TreeMap<>();
+  private boolean missing;
+
+  /** Adds a row, with one element for each of its objects that can hold the field. */
+  void add(long createRevision, List<Boolean> present) {
+    present.forEach(one -> byCreateRevision.merge(createRevision, one, Boolean::logicalOr));
+    missing |= present.contains(false);
+  }
+
+  boolean isMissingInSomeRow() {
+    return missing;
+  }
+
+  /**
+   * Whether programs still seem to write the field. A removed field stays in the description and in
+   * old rows, so the only sign of its removal is that new rows have lacked it for longer than ever.
+   */
+  boolean isStillWritten() {
+    int longestGap = CHANCE;
+    int gap = 0;
+    for (boolean present : byCreateRevision.values()) {
+      if (present) {
+        longestGap = Math.max(longestGap, gap);
+        gap = 0;
+      } else {
+        gap++;
+      }
+    }
+    return byCreateRevision.containsValue(true) && gap <= longestGap;
+  }
+}
