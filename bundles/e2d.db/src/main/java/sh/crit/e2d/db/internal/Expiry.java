@@ -74,7 +74,7 @@ final class Expiry {
     try {
       clean(table, ROWS);
       problems.remove(table.name());
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       // Also what a migration throws: the rows of other tables go on to expire. Each failure may
       // pass, such as a full database, so the next round tries again.
       String problem = e.toString();

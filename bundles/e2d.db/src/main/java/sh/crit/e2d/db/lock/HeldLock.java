@@ -22,10 +22,11 @@ public interface HeldLock extends AutoCloseable {
   boolean isHeld();
 
   /**
-   * Sets a callback for the loss of the lock. It runs at once if the lock is already lost, and
-   * never if the lock is closed first.
+   * Sets a callback for the loss of the lock, whatever the cause. It runs at once if the lock is
+   * already lost, and never if the lock is closed first.
    *
-   * @param notice receives the reason, once, in the thread that renewed the lock
+   * @param notice receives the reason, once, in a thread of the lock or in the thread that closes
+   *     the database
    */
   void onLoss(Consumer<String> notice);
 

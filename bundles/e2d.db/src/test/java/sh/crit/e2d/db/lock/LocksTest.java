@@ -196,10 +196,17 @@ class LocksTest {
         cause -> {
           throw new AssertionError("a mistake of the holder");
         });
+    left.onLoss(null);
+    left.onLoss(cause -> throwUnchecked(new IOException("as in Kotlin")));
     left.onLoss(notice::complete);
     db.close();
     assertTrue(notice.join().contains("closed"));
     assertTrue(other.locks().acquire("left", Duration.ZERO).isPresent());
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <X extends Throwable> void throwUnchecked(Throwable failure) throws X {
+    throw (X) failure;
   }
 
   @Test

@@ -79,6 +79,8 @@ final class LearnedMembers {
       told.forEach(url -> use(url, cluster.getHeader().getClusterId()));
     } catch (StatusRuntimeException e) {
       LOGGER.debug("the members are not known", e);
+    } catch (RuntimeException | Error e) {
+      LOGGER.warn("failed to update the list of etcd members; retrying in a minute", e);
     }
   }
 

@@ -9,7 +9,6 @@ import io.etcd.jetcd.api.TxnResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -27,31 +26,17 @@ import sh.crit.e2d.db.internal.etcd.StreamBrokenException;
 final class LockTicket implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(LockTicket.class);
 
-  /** How often a lease is renewed within its time to live. */
-  private static final int RENEWALS = 3;
-
-  private static final long RETRY_MILLIS = 100;
-
-  /** Short enough to try another member in time, and long enough for a busy one. */
-  private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   /** Leases have whole seconds. */
   private static final long ALMOST_SECOND = TimeUnit.SECONDS.toNanos(1) - 1;
 
   private final Etcd etcd;
-
-  /** The time to live that etcd has granted, in nanoseconds. */
-  private final long timeToLive;
-
   private final long lease;
   private final ByteString key;
   private final long token;
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final LeaseKeeper keeper;
   private final List<Consumer<String>> notices = new ArrayList<>();
 
-  /** Until this time, by {@link System#nanoTime}, the lease is valid. */
-  private volatile long end;
-
+  private boolean ended;
   private String loss;
 
   /**
@@ -64,15 +49,14 @@ final class LockTicket implements AutoCloseable {
     long asked = System.nanoTime();
     LeaseGrantResponse granted = etcd.grant(timeToLive.plusNanos(ALMOST_SECOND).toSeconds());
     this.lease = granted.getID();
-    this.timeToLive = TimeUnit.SECONDS.toNanos(granted.getTTL());
-    this.end = asked + this.timeToLive;
     // The same key format as the lock and elect commands of etcdctl, so that they can join the
     // queue.
     this.key = queue.concat(ByteString.copyFromUtf8(Long.toHexString(lease)));
     this.token = join(value);
-    Thread keeper = new Thread(this::keep, "e2db-lock " + key.toStringUtf8());
-    keeper.setDaemon(true);
-    keeper.start();
+    this.keeper =
+        new LeaseKeeper(
+            key.toStringUtf8(), Duration.ofSeconds(granted.getTTL()), this::renew, this::lose);
+    keeper.start(Duration.ofNanos(System.nanoTime() - asked));
   }
 
   private long join(ByteString value) {
@@ -100,7 +84,7 @@ final class LockTicket implements AutoCloseable {
   }
 
   boolean isKept() {
-    return over.getCount() > 0 && end - System.nanoTime() > 0;
+    return keeper.isAlive();
   }
 
   /**
@@ -125,50 +109,15 @@ final class LockTicket implements AutoCloseable {
     return true;
   }
 
-  private void keep() {
-    long each = timeToLive / RENEWALS;
-    long pause = each;
-    try {
-      while (!over.await(pause, TimeUnit.NANOSECONDS)) {
-        long asked = System.nanoTime();
-        long left = end - asked;
-        if (left <= 0) {
-          lose("etcd has not answered for " + Duration.ofNanos(timeToLive));
-          return;
-        }
-        pause =
-            renew(asked, Math.min(Math.min(each, ATTEMPT_NANOS), left))
-                ? each
-                : TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
-        pause = Math.min(pause, Math.max(0, end - System.nanoTime()));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      lose("its thread was interrupted");
-    }
-  }
-
-  private boolean renew(long asked, long nanos) throws InterruptedException {
-    try {
-      long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
-      long seconds = KeepAlive.ask(etcd, lease, key, token, millis);
-      if (seconds == 0) {
-        lose("its lease has expired, or its key was deleted");
-      } else {
-        end = asked + TimeUnit.SECONDS.toNanos(seconds);
-      }
-      return true;
-    } catch (StreamBrokenException e) {
-      LOGGER.debug("{} is renewed at the next member: {}", key.toStringUtf8(), e.getMessage());
-      return false;
-    }
+  private long renew(long millis) throws StreamBrokenException, InterruptedException {
+    return KeepAlive.ask(etcd, lease, key, token, millis);
   }
 
   /** Records the loss, and runs the callbacks in this thread. */
   private void lose(String cause) {
     if (end(cause)) {
-      LOGGER.debug("{} is lost: {}", key.toStringUtf8(), cause);
       runCallback(cause);
+      LOGGER.debug("{} is lost: {}", key.toStringUtf8(), cause);
     }
   }
 
@@ -178,10 +127,11 @@ final class LockTicket implements AutoCloseable {
    * @param cause null if it was released
    */
   private synchronized boolean end(String cause) {
-    boolean first = over.getCount() > 0;
+    boolean first = !ended;
     if (first) {
       loss = cause;
-      over.countDown();
+      ended = true;
+      keeper.stop();
     }
     return first;
   }
@@ -189,7 +139,7 @@ final class LockTicket implements AutoCloseable {
   private void runCallback(String cause) {
     List<Consumer<String>> notified;
     synchronized (this) {
-      notified = List.copyOf(notices);
+      notified = new ArrayList<>(notices);
     }
     notified.forEach(notice -> runCallback(notice, cause));
   }
@@ -197,7 +147,8 @@ final class LockTicket implements AutoCloseable {
   private void runCallback(Consumer<String> notice, String cause) {
     try {
       notice.accept(cause);
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
+      // Kotlin and Lombok also let a callback throw checked exceptions.
       LOGGER.warn("a callback for the loss of {} failed", key.toStringUtf8(), e);
     }
   }
@@ -228,7 +179,7 @@ final class LockTicket implements AutoCloseable {
         if (ask) {
           etcd.revokeOnce(lease);
         }
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         LOGGER.debug(
             "{} will be released when its lease expires: {}", key.toStringUtf8(), e.getMessage());
         done = false;
