@@ -25,7 +25,8 @@ public interface E2db extends AutoCloseable {
   /**
    * Connects when first used.
    *
-   * @throws E2dbException BAD_CONFIGURATION
+   * @throws E2dbException BAD_CONFIGURATION, also if a library is too old. If gRPC is only too old
+   *     for watches, caches and locks, a warning is logged instead
    */
   static E2db connect(E2dbConfig config) {
     return DefaultE2db.connect(config);

@@ -14,9 +14,11 @@ import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.TableInfo;
 import sh.crit.e2d.db.TableOptions;
 import sh.crit.e2d.db.Transaction;
+import sh.crit.e2d.db.internal.codec.JsonCodec;
 import sh.crit.e2d.db.internal.codec.RowCodec;
 import sh.crit.e2d.db.internal.codec.Sealer;
 import sh.crit.e2d.db.internal.etcd.Etcd;
+import sh.crit.e2d.db.internal.etcd.LibraryCheck;
 import sh.crit.e2d.db.internal.key.Layout;
 import sh.crit.e2d.db.internal.lock.LockService;
 import sh.crit.e2d.db.internal.model.IgnoredAnnotations;
@@ -77,8 +79,13 @@ public final class DefaultE2db implements E2db {
 
   /** As {@link E2db#connect}. */
   public static DefaultE2db connect(E2dbConfig config) {
-    return new DefaultE2db(
-        ArgumentChecks.notNull(config, Reason.BAD_CONFIGURATION, "E2db.connect", "an E2dbConfig"));
+    ArgumentChecks.notNull(config, Reason.BAD_CONFIGURATION, "E2db.connect", "an E2dbConfig");
+    try {
+      LibraryCheck.check(config.codec() instanceof JsonCodec);
+      return new DefaultE2db(config);
+    } catch (LinkageError e) {
+      throw LibraryCheck.incompatible(e);
+    }
   }
 
   @Override

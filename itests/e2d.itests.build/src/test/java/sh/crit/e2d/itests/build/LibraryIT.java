@@ -70,6 +70,22 @@ class LibraryIT {
   }
 
   @Test
+  void connectNamesTheLibrariesThatSpringBootHasDowngraded() throws Exception {
+    BuildRun run =
+        BuildRun.maven(
+            programs.resolve("spring-boot"),
+            local.directory(),
+            List.of(
+                "-Djackson-bom.version=2.15.4",
+                "-Dnetty.version=4.1.51.Final",
+                "-De2d.version=" + LocalRepository.VERSION,
+                "-De2d.etcd.dir=" + System.getProperty("e2d.etcd.dir")));
+
+    assertTrue(run.said().contains("jackson-core) 2.16.0 or later"), run.said());
+    assertTrue(run.said().contains("netty-bom) 4.1.52.Final or later"), run.said());
+  }
+
+  @Test
   void programsOfOthersUseItWithGradle() throws Exception {
     Optional<Path> gradle = BuildRun.findGradle();
     assumeTrue(gradle.isPresent(), "there is no gradle on PATH; name one by -De2d.gradle=FILE");

@@ -34,6 +34,7 @@ public final class KeepAlive {
    */
   public static long ask(Etcd etcd, long lease, ByteString key, long born, long millis)
       throws StreamBrokenException, InterruptedException {
+    LibraryCheck.requireStreams();
     ManagedChannel channel = etcd.channel();
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     try {
