@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import sh.crit.e2d.db.E2db;
 import sh.crit.e2d.db.E2dbConfig;
+import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.Encrypted;
 import sh.crit.e2d.db.Filter;
@@ -23,12 +24,14 @@ import sh.crit.e2d.db.Unique;
 public final class SharedOrders {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ROWS = 12;
+  private static final boolean OLD = "old".equals(System.getProperty("release"));
 
   record Order(
       @Id @Increment long id, @Encrypted @Unique String card, @Index String city, long price) {}
 
   /** A page token, and the IDs of the rows that must follow it. */
-  record Bookmark(@Id @Increment long id, String query, String token, List<Long> rest) {}
+  record Bookmark(
+      @Id @Increment long id, boolean old, String query, String token, List<Long> rest) {}
 
   /** Takes etcd's URL, a namespace and the file with the secret. */
   public static void main(String[] arguments) throws Exception {
@@ -39,8 +42,7 @@ public final class SharedOrders {
       write(db, orders, range(before + 1, before + ROWS));
       read(orders, range(1, before + ROWS));
       expect("repaired index entries", 0L, db.reindex(orders));
-      int tokens = page(orders, db.table(Bookmark.class));
-      System.out.printf("found %d rows and continued %d page tokens%n", before, tokens);
+      page(orders, db.table(Bookmark.class));
     }
   }
 
@@ -73,7 +75,7 @@ public final class SharedOrders {
     }
   }
 
-  private static int page(E2dbTable<Order> orders, E2dbTable<Bookmark> bookmarks) {
+  private static void page(E2dbTable<Order> orders, E2dbTable<Bookmark> bookmarks) {
     Map<String, Query<Order>> queries =
         Map.of(
             "by key", orders.query(),
@@ -82,18 +84,30 @@ public final class SharedOrders {
             "without an index", orders.where(Filter.gt(Order::price, 0L)),
             "sorted in memory", orders.query().orderBy(Order::price));
     List<Bookmark> earlier = bookmarks.all();
-    for (Bookmark mark : earlier) {
-      expect(
-          mark.query(), mark.rest(), ids(queries.get(mark.query()).page(100, mark.token()).rows()));
-    }
+    long continued =
+        earlier.stream().filter(mark -> follow(queries.get(mark.query()), mark)).count();
+    System.out.printf("continued %d of %d page tokens%n", continued, earlier.size());
     queries.forEach(
         (name, query) -> {
           List<Long> all = ids(query.list());
           Page<Order> first = query.page(2);
           bookmarks.insert(
-              new Bookmark(0, name, first.next().orElseThrow(), all.subList(2, all.size())));
+              new Bookmark(0, OLD, name, first.next().orElseThrow(), all.subList(2, all.size())));
         });
-    return earlier.size();
+  }
+
+  /** The earlier release may refuse a newer token, if the position in it depends on an index. */
+  private static boolean follow(Query<Order> query, Bookmark mark) {
+    try {
+      expect(mark.query(), mark.rest(), ids(query.page(100, mark.token()).rows()));
+      return true;
+    } catch (E2dbException e) {
+      boolean mayRefuse = OLD && !mark.old() && !mark.query().equals("by key");
+      if (!mayRefuse || e.reason() != E2dbException.Reason.BAD_CURSOR) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private static List<Long> ids(List<Order> rows) {
