@@ -91,7 +91,7 @@ final class CacheUpdater implements AutoCloseable {
         }
       } catch (E2dbException e) {
         failed(e);
-      } catch (RuntimeException | Error e) {
+      } catch (Throwable e) {
         // Without this thread the rows would become outdated unnoticed.
         warn(e.toString());
       }

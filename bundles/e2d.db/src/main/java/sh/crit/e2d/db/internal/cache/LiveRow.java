@@ -91,7 +91,7 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
   private void call(Consumer<T> listener, T now) {
     try {
       listener.accept(now);
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       LOGGER.error("a listener failed at a change of {}", table.model().name(), e);
     }
   }

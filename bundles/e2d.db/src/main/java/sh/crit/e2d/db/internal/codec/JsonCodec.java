@@ -34,16 +34,19 @@ public final class JsonCodec implements DocumentCodec {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|.)");
 
-  /** Names, texts and numbers may be as long as a value in etcd. */
-  private final JsonFactory factory =
-      new JsonFactoryBuilder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .maxStringLength(Integer.MAX_VALUE)
-                  .maxNumberLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
+  /** Initialized on first use, so that {@code connect} can report a Jackson that is too old. */
+  private static final class LazyFactory {
+    /** Names, texts and numbers may be as long as a value in etcd. */
+    static final JsonFactory JSON =
+        new JsonFactoryBuilder()
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+  }
 
   private JsonCodec() {}
 
@@ -55,7 +58,7 @@ public final class JsonCodec implements DocumentCodec {
   @Override
   public byte[] encode(Map<String, Object> document) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator out = factory.createGenerator(bytes)) {
+    try (JsonGenerator out = LazyFactory.JSON.createGenerator(bytes)) {
       write(out, document);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -97,7 +100,7 @@ public final class JsonCodec implements DocumentCodec {
 
   @Override
   public Map<String, Object> decode(byte[] bytes) {
-    try (JsonParser in = factory.createParser(bytes)) {
+    try (JsonParser in = LazyFactory.JSON.createParser(bytes)) {
       return whole(in);
     } catch (IOException e) {
       return decode(bytes, e);
@@ -111,7 +114,7 @@ public final class JsonCodec implements DocumentCodec {
   private Map<String, Object> decode(byte[] bytes, IOException failure) {
     try {
       CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-      try (JsonParser in = factory.createParser(unescapeSurrogates(text))) {
+      try (JsonParser in = LazyFactory.JSON.createParser(unescapeSurrogates(text))) {
         return whole(in);
       }
     } catch (IOException e) {
@@ -156,7 +159,7 @@ public final class JsonCodec implements DocumentCodec {
       }
     }
     List<Map<String, Object>> documents = new ArrayList<>(rows.size());
-    try (JsonParser in = factory.createParser(array(rows, size))) {
+    try (JsonParser in = LazyFactory.JSON.createParser(array(rows, size))) {
       in.nextToken();
       while (in.nextToken() == JsonToken.START_OBJECT) {
         documents.add(object(in));

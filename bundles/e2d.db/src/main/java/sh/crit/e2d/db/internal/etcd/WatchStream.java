@@ -59,6 +59,7 @@ public final class WatchStream implements AutoCloseable {
     this.etcd = etcd;
     this.from = from;
     this.timeout = timeout;
+    LibraryCheck.requireStreams();
     logIn();
     this.channel = etcd.channel();
     this.call = WatchGrpc.newBlockingV2Stub(channel).withInterceptors(Etcd.REQUIRE_LEADER).watch();

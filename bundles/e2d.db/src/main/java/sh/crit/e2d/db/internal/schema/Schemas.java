@@ -160,6 +160,8 @@ public final class Schemas {
       found.ifPresent(stored -> before.accept(next.state(stored.revision(), model)));
       Optional<Stored> written = write(next, found.map(Stored::revision).orElse(0L));
       if (written.isPresent()) {
+        found.ifPresent(
+            old -> new NewFieldWarnings(model, codec, old.description()).log(etcd, layout));
         return next.state(written.get().revision(), model);
       }
     }
