@@ -8,8 +8,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,6 +163,55 @@ class RestoreTest {
     }
     E2dbException lost = assertThrows(E2dbException.class, () -> patients.query().page(1, token));
     assertEquals(Reason.COMPACTED, lost.reason(), lost::toString);
+  }
+
+  @Test
+  void aRaisedRevisionOfTheSameClusterResetsWatchesAndCaches() {
+    Patient before = patients.insert(patient(1));
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    patients.update(new Patient(1, "N-1", "1@example.org", "lost", "", ""));
+    try (Cache<Patient> cache = patients.cache();
+        Live<Patient> live = patients.live(before);
+        Watch<Patient> watch = patients.query().watch()) {
+      assertEquals(1, watch.next(TIMEOUT).orElseThrow().list().size());
+
+      backup.restoreAsExport();
+
+      await().atMost(TIMEOUT).until(() -> live.get().equals(before));
+      await().atMost(TIMEOUT).until(() -> cache.get(1).equals(Optional.of(before)));
+      assertTrue(watch.next(TIMEOUT).orElseThrow().reset());
+    }
+  }
+
+  @Test
+  void aRaisedRevisionOfTheSameClusterRecreatesOnlyLostTables() {
+    db.table(Late.class).drop();
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    E2dbTable<Late> late = db.table(Late.class);
+    backup.restoreAsExport();
+    db.drop("patients");
+    assertEquals(List.of(), late.all());
+    assertDropped(patients);
+  }
+
+  @Test
+  void manyThreadsNoticeARestoreAtOnce() throws Exception {
+    patients.insert(patient(1));
+    AtomicInteger attempts = new AtomicInteger();
+    E2dbConfig config =
+        E2dbConfig.of(etcd.clientUrl)
+            .withListener(call -> attempts.accumulateAndGet(call.attempts(), Math::max));
+    ExecutorService threads = Executors.newFixedThreadPool(32);
+    try (E2db busy = E2db.connect(config)) {
+      Callable<Long> count = busy.table(Patient.class, OPTIONS)::count;
+      EtcdBackup.of(etcd).restoreAsE2d();
+      for (Future<Long> rows : threads.invokeAll(Collections.nCopies(128, count))) {
+        assertEquals(1, rows.get());
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    assertEquals(2, attempts.get());
   }
 
   @Test

@@ -197,6 +197,10 @@ class RandomDeploymentTest {
       steps.add("restore as e2d");
       saved.backup().restoreAsE2d();
       expectBackup();
+    } else if (random.nextBoolean()) {
+      steps.add("restore an export");
+      saved.backup().restoreAsExport();
+      expectBackup();
     } else {
       steps.add("restore with etcdutl");
       // Clients can only notice this restore while the revision is lower than one they have seen.

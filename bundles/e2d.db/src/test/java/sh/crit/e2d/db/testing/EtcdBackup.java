@@ -24,15 +24,22 @@ public record EtcdBackup(RealEtcd etcd, Path file) {
 
   /** Restores it with a new cluster ID and a raised, compacted revision. */
   public void restoreAsE2d() {
-    long lost;
-    try (E2db db = E2db.connect(E2dbConfig.of(etcd.clientUrl))) {
-      lost = db.revision();
-    }
     restore(
         "--initial-cluster-token=" + UUID.randomUUID(),
-        "--bump-revision=" + (lost + 1000),
+        "--bump-revision=" + (revision() + 1000),
         "--mark-compacted");
     etcd.etcdctl("del", "--prefix", "/_e2d");
+  }
+
+  /** Restores it like an export of e2d: with a raised revision and the default cluster token. */
+  public void restoreAsExport() {
+    restore("--bump-revision=" + (revision() + 60_000_000), "--mark-compacted");
+  }
+
+  private long revision() {
+    try (E2db db = E2db.connect(E2dbConfig.of(etcd.clientUrl))) {
+      return db.revision();
+    }
   }
 
   /** Restores it with etcdutl. Without options, the revision goes back. */

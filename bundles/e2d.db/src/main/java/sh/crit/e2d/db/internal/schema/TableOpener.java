@@ -72,9 +72,9 @@ public final class TableOpener {
     if (now.stored().isEmpty() && (!restored || wasDropped(table, seen, now.header()))) {
       table.seen(seen.asDropped());
     } else if (restored) {
-      seen = table.restored();
       describe(model, table.codec(), table.options().inBackground());
       now = schemas.lookUp(model.name(), 0);
+      table.restored(seen.at(now.header()));
       LOGGER.info("table {}: opened again, because the cluster was restored", model.name());
     }
     Schemas.Stored found = Schemas.check(now.stored(), model, table.codec());
@@ -118,7 +118,7 @@ public final class TableOpener {
   private boolean wasDropped(OpenTable table, LastSeen seen, ResponseHeader now) {
     long tombstone = schemas.droppedAt(table.model().name());
     // An older tombstone belongs to a previous table of this name, unless the revision went back.
-    boolean raised = now.getClusterId() != seen.cluster() && now.getRevision() >= seen.revision();
+    boolean raised = seen.showsRestore(now) && now.getRevision() >= seen.revision();
     return seen.dropped() || tombstone > (raised ? table.state().revision() : 0);
   }
 }

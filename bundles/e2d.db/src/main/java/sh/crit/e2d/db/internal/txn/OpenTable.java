@@ -92,16 +92,19 @@ public final class OpenTable {
     seen.updateAndGet(last -> last.restores() == now.restores() ? now : last);
   }
 
-  /** Records that it existed at a revision. */
-  void seenAt(long revision) {
+  /** Records that the cluster has reached a revision. */
+  public void seenAt(long revision) {
     seen.updateAndGet(last -> last.atLeast(revision));
   }
 
-  /** Counts a restore, and forgets the cached values that it may have taken back. */
-  public LastSeen restored() {
+  /**
+   * Stores where it was seen after a restore, and forgets the cached values that the restore may
+   * have taken back. If several threads notice a restore, only the first one counts it.
+   */
+  public void restored(LastSeen now) {
     sequence = null;
     uniqueValues.set(null);
-    return seen.updateAndGet(LastSeen::restored);
+    seen.updateAndGet(last -> last.restores() == now.restores() ? now.restored() : last);
   }
 
   public RangeEnds ends() {

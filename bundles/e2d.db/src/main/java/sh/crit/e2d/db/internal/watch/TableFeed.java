@@ -9,6 +9,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.Requests;
 import sh.crit.e2d.db.internal.txn.KeyRange;
+import sh.crit.e2d.db.internal.txn.LastSeen;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
@@ -54,6 +55,7 @@ public final class TableFeed implements AutoCloseable {
     try {
       Optional<Revision> next = feed.next(nanos);
       cluster = feed.cluster();
+      next.ifPresent(reached -> table.seenAt(reached.number()));
       return next;
     } catch (E2dbException e) {
       if (e.reason() != Reason.COMPACTED) {
@@ -103,7 +105,9 @@ public final class TableFeed implements AutoCloseable {
                 .addCompare(Requests.unchangedSince(table.removals(), since))
                 .build());
     long now = answer.getHeader().getRevision();
-    return answer.getSucceeded() && answer.getHeader().getClusterId() == of && now >= since
+    return answer.getSucceeded()
+            && answer.getHeader().getClusterId() == of
+            && LastSeen.isContinuous(since, now)
         ? Optional.of(now)
         : Optional.empty();
   }
