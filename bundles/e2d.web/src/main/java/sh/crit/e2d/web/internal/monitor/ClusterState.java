@@ -36,17 +36,7 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
       NodeReport own,
       List<Peer> peers,
       Function<String, Optional<MemberStatus>> etcds) {
-    Map<String, MemberStatus> answers = new HashMap<>();
-    for (MemberView member : sample.members()) {
-      boolean stopped =
-          at(member.peerUrl(), peers)
-              .filter(peer -> peer.heard() && !peer.info().etcdRunning())
-              .isPresent();
-      etcds
-          .apply(member.clientUrl())
-          .filter(answer -> !stopped && HexId.format(answer.memberId()).equals(member.id()))
-          .ifPresent(answer -> answers.put(member.id(), answer));
-    }
+    Map<String, MemberStatus> answers = answers(sample, peers, etcds);
     // Answers differ in age; the latest term counts, and a leader only while it answers itself.
     Optional<MemberStatus> latest =
         answers.values().stream()
@@ -78,6 +68,22 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     nodes.sort(Comparator.comparing(NodeCard::name));
     return new ClusterState(
         sample.status(), nodes, leader.isEmpty() ? 0 : latest.orElseThrow().term());
+  }
+
+  private static Map<String, MemberStatus> answers(
+      Sample sample, List<Peer> peers, Function<String, Optional<MemberStatus>> etcds) {
+    Map<String, MemberStatus> answers = new HashMap<>();
+    for (MemberView member : sample.members()) {
+      boolean stopped =
+          at(member.peerUrl(), peers)
+              .filter(peer -> peer.heard() && !peer.info().etcdRunning())
+              .isPresent();
+      etcds
+          .apply(member.clientUrl())
+          .filter(answer -> !stopped && HexId.format(answer.memberId()).equals(member.id()))
+          .ifPresent(answer -> answers.put(member.id(), answer));
+    }
+    return answers;
   }
 
   /** A status lists members only while there is a quorum. */
