@@ -61,6 +61,10 @@ class MixedReleasesTest {
   void aDuplicateOnlyStopsTheReleaseThatForbidsIt() {
     E2dbTable<UniqueCode> unique = db.table(UniqueCode.class, TableOptions.none().inBackground());
     assertThrows(E2dbException.class, () -> db.awaitMigration(unique, Duration.ofSeconds(30)));
+    for (String team : List.of("blue", "red")) {
+      older.update(new First(1, team, "same"));
+      older.update(new First(2, team, "same"));
+    }
     db.reindex(db.table(First.class));
     assertEquals(2, db.table(ByTeam.class).find(ByTeam::team, "red").size());
     assertEquals(List.of("code"), db.tables().get(0).building());

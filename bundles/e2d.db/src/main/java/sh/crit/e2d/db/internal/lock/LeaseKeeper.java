@@ -106,7 +106,7 @@ final class LeaseKeeper {
 
   private String reason(Throwable cause) {
     return cause == null
-        ? "etcd has not answered for " + timeToLive
+        ? "etcd has not answered for " + timeToLive.toSeconds() + " s"
         : "its lease cannot be renewed: " + cause;
   }
 

@@ -40,7 +40,7 @@ public record TableState(long revision, Set<String> building, List<String> secre
   }
 
   /** Returns the incomplete indexes that the model lacks. Programs that declare them build them. */
-  List<IndexModel> leftToOthers() {
+  public List<IndexModel> leftToOthers() {
     return others.indexes().stream().filter(index -> building.contains(index.name())).toList();
   }
 

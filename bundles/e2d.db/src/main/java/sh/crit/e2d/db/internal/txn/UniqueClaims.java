@@ -33,6 +33,9 @@ final class UniqueClaims {
   /** The entries that were looked up. */
   private final Set<ByteString> known = new HashSet<>();
 
+  /** The entries of constraints that this model lacks, if no row newly takes their value. */
+  private final Set<ByteString> tolerated = new HashSet<>();
+
   /**
    * Looks up the entries.
    *
@@ -66,6 +69,12 @@ final class UniqueClaims {
     for (int i = 0; i < all.size(); i++) {
       ByteString place = all.get(i);
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));
+      if (!places.get(place)
+          && state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
+        tolerated.add(place);
+        // The entry must not pass to a row whose write leaves it out.
+        attempt.rely(table, place, found.get(i));
+      }
       // Whatever the entry says, a row without an entry may have the value. The commit finds
       // conflicts with rows that this transaction does not change.
       if (places.get(place) && holderOf(place).filter(row -> !changes.containsKey(row)).isEmpty()) {
@@ -111,6 +120,16 @@ final class UniqueClaims {
   /** Whether a row's entry exists and belongs to it. */
   boolean isOf(ByteString place, ByteString row) {
     return !known.contains(place) || holderOf(place).filter(row::equals).isPresent();
+  }
+
+  /**
+   * Whether a row is an old duplicate that this model allows, and so is written without its entry.
+   *
+   * @param claimed the entries of the transaction's previous rows
+   */
+  boolean isAllowedDuplicate(ByteString place, ByteString row, Set<ByteString> claimed) {
+    return tolerated.contains(place)
+        && holderOf(place).map(holder -> !holder.equals(row)).orElse(claimed.contains(place));
   }
 
   /** Returns the entries that belong to no row. */

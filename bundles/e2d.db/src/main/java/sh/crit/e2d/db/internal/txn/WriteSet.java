@@ -188,6 +188,9 @@ final class WriteSet {
     Map<ByteString, ByteString> after = table.entries(state, key, change.after(), bytes);
     after.forEach(
         (entry, value) -> {
+          if (sum.claims().isAllowedDuplicate(entry, key, sum.claimed())) {
+            return;
+          }
           boolean ours = before.containsKey(entry);
           if (ours) {
             sum.free().add(entry);

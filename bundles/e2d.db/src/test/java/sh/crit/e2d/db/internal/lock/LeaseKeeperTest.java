@@ -50,7 +50,7 @@ class LeaseKeeperTest {
     CountDownLatch answer = new CountDownLatch(1);
     try {
       assertEquals(
-          "etcd has not answered for PT4S",
+          "etcd has not answered for 4 s",
           lossWith(
               timeout -> {
                 answer.await();
