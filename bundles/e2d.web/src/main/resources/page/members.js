@@ -85,7 +85,8 @@ function picture(nodes) {
   const leader = nodes.find((node) => node.role === "leader");
   const followers = nodes.filter((node) => node !== leader && isMember(node));
   const others = nodes.filter((node) => !isMember(node));
-  const link = (node) => leader && el("p", { class: node.etcd || isUnchecked(node) ? "link" : "link broken" }, el("span", {}, lag(node)));
+  const link = (node) =>
+    leader && el("p", { class: node.etcd || isUnchecked(node) ? "link" : "link broken" }, el("span", {}, lag(node)));
   return [
     el(
       "div",

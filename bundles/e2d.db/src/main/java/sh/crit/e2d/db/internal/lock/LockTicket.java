@@ -33,7 +33,7 @@ final class LockTicket implements AutoCloseable {
   private final long lease;
   private final ByteString key;
   private final long token;
-  private final LeaseKeeper keeper;
+  private final LockRenewer keeper;
   private final List<Consumer<String>> notices = new ArrayList<>();
 
   private boolean ended;
@@ -54,7 +54,7 @@ final class LockTicket implements AutoCloseable {
     this.key = queue.concat(ByteString.copyFromUtf8(Long.toHexString(lease)));
     this.token = join(value);
     this.keeper =
-        new LeaseKeeper(
+        new LockRenewer(
             key.toStringUtf8(), Duration.ofSeconds(granted.getTTL()), this::renew, this::lose);
     keeper.start(Duration.ofNanos(System.nanoTime() - asked));
   }

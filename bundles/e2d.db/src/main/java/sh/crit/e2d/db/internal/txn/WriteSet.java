@@ -206,11 +206,7 @@ final class WriteSet {
             sum.puts().put(entry, value);
           }
         });
-    for (ByteString entry : before.keySet()) {
-      if (!after.containsKey(entry)) {
-        sum.gone().add(entry);
-      }
-    }
+    before.keySet().stream().filter(entry -> !after.containsKey(entry)).forEach(sum.gone()::add);
   }
 
   /** Returns the operations, including the one for the sequence. */

@@ -12,8 +12,8 @@ import sh.crit.e2d.db.internal.etcd.StreamBrokenException;
  * Keeps a lease alive, and reports its loss. One thread renews the lease and another waits for its
  * expiry, so that a renewal that fails or hangs cannot delay the report.
  */
-final class LeaseKeeper {
-  private static final Logger LOGGER = LoggerFactory.getLogger(LeaseKeeper.class);
+final class LockRenewer {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LockRenewer.class);
 
   /** How often a lease is renewed within its time to live. */
   private static final int RENEWALS = 3;
@@ -47,7 +47,7 @@ final class LeaseKeeper {
    *
    * @param onLoss receives the reason; both threads may call it
    */
-  LeaseKeeper(String name, Duration timeToLive, Renewal renewal, Consumer<String> onLoss) {
+  LockRenewer(String name, Duration timeToLive, Renewal renewal, Consumer<String> onLoss) {
     this.name = name;
     this.timeToLive = timeToLive;
     this.intervalNanos = timeToLive.toNanos() / RENEWALS;

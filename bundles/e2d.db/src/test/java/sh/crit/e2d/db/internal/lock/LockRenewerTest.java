@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The loss of a lease is reported, whatever happens to its renewal. */
-class LeaseKeeperTest {
-  private static String lossWith(LeaseKeeper.Renewal renewal) {
+class LockRenewerTest {
+  private static String lossWith(LockRenewer.Renewal renewal) {
     CompletableFuture<String> loss = new CompletableFuture<>();
-    LeaseKeeper keeper = new LeaseKeeper("test", Duration.ofSeconds(4), renewal, loss::complete);
+    LockRenewer keeper = new LockRenewer("test", Duration.ofSeconds(4), renewal, loss::complete);
     keeper.start(Duration.ZERO);
     String reason = loss.orTimeout(30, TimeUnit.SECONDS).join();
     assertFalse(keeper.isAlive());
