@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -316,6 +317,7 @@ class RestoreTest {
           backup.restore();
         }
         advanceRevision();
+        advanceTerm();
         proxy.mend();
 
         await().atMost(TIMEOUT).until(() -> live.get().equals(before));
@@ -329,6 +331,77 @@ class RestoreTest {
         }
       }
     }
+  }
+
+  private void advanceTerm() {
+    etcd.kill();
+    etcd.foundAlone().awaitServing();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lost update", "lost delete", "hidden insert", "hidden delete"})
+  void aWatchFromASavedRevisionNoticesReusedRevisions(String change) throws Exception {
+    E2dbTable<Late> late = db.table(Late.class);
+    late.insert(new Late(1, "kept"));
+    try (HoldingProxy proxy = new HoldingProxy(etcd.clientUrl);
+        E2db distant = E2db.connect(E2dbConfig.of(proxy.url()));
+        Watch<Late> watch = distant.table(Late.class).query().watch(db.revision())) {
+      late.insert(new Late(2, "kept"));
+      assertFalse(watch.next(TIMEOUT).orElseThrow().reset());
+      EtcdBackup backup = EtcdBackup.of(etcd);
+      switch (change) {
+        case "lost update" -> late.update(new Late(1, "lost"));
+        case "lost delete" -> late.delete(1);
+        default -> {
+          // The watch moves past a compaction without seeing any change.
+          proxy.cut();
+          advanceRevision();
+          etcd.etcdctl("compact", Long.toString(db.revision()));
+          proxy.mend();
+        }
+      }
+      long reached = db.revision();
+      await()
+          .pollInSameThread()
+          .atMost(TIMEOUT)
+          .until(
+              () -> {
+                assertFalse(watch.next(Duration.ofMillis(50)).filter(Changes::reset).isPresent());
+                return watch.revision() >= reached;
+              });
+      proxy.cut();
+      backup.restore();
+      if (change.equals("hidden insert")) {
+        late.insert(new Late(3, "new"));
+      } else if (change.equals("hidden delete")) {
+        late.delete(1);
+      }
+      advanceRevision();
+      proxy.mend();
+
+      Changes<Late> next = watch.next(TIMEOUT).orElseThrow();
+      assertTrue(next.reset());
+      assertEquals(late.all(), next.list().stream().map(one -> one.row()).toList());
+    }
+  }
+
+  @Test
+  void aLiveRowMissesNoValueWhenItReconnectsWithoutARestore() throws Exception {
+    E2dbTable<Late> late = db.table(Late.class);
+    Late first = late.insert(new Late(1, "0"));
+    List<String> seen = new CopyOnWriteArrayList<>();
+    try (HoldingProxy proxy = new HoldingProxy(etcd.clientUrl);
+        E2db distant = E2db.connect(E2dbConfig.of(proxy.url()));
+        Live<Late> live = distant.table(Late.class).live(first)) {
+      live.onChange(row -> seen.add(row.text()));
+      for (List<String> texts : List.of(List.of("1", "2"), List.of("3", "4"))) {
+        proxy.cut();
+        texts.forEach(text -> late.update(new Late(1, text)));
+        proxy.mend();
+        await().atMost(TIMEOUT).until(() -> seen.contains(texts.get(1)));
+      }
+    }
+    assertEquals(List.of("0", "1", "2", "3", "4"), seen);
   }
 
   @Test

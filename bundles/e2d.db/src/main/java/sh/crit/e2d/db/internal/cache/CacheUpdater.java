@@ -9,6 +9,7 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
+import sh.crit.e2d.db.internal.txn.Pages;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 import sh.crit.e2d.db.internal.watch.TableFeed;
@@ -28,6 +29,9 @@ final class CacheUpdater implements AutoCloseable {
   private final Rows rows;
   private volatile boolean closed;
 
+  /** The {@link RowChecksum} of the whole range, including rows that a filter leaves out. */
+  private long checksum;
+
   /** When the rows were known to be those of etcd. */
   private volatile long current;
 
@@ -35,7 +39,7 @@ final class CacheUpdater implements AutoCloseable {
   private volatile String lastError = "";
 
   /** A state that was read from etcd. */
-  record Present(long revision, long cluster) {}
+  record Present(long revision, long cluster, long checksum) {}
 
   /** The rows in memory. */
   interface Rows {
@@ -53,8 +57,13 @@ final class CacheUpdater implements AutoCloseable {
     this.table = table;
     this.scope = scope;
     this.rows = rows;
-    // To load the rows again costs no more than to compare them.
-    this.feed = new TableFeed(scope.etcd(), table, range, 0, revision -> false);
+    this.feed =
+        new TableFeed(
+            scope.etcd(),
+            table,
+            range,
+            0,
+            at -> Pages.walk(scope.etcd(), range, at, false, RowChecksum::of) == checksum);
   }
 
   /** Reads the rows, and then follows their changes. */
@@ -67,6 +76,7 @@ final class CacheUpdater implements AutoCloseable {
 
   private void load() {
     Present now = rows.load();
+    checksum = now.checksum();
     feed.restart(now.revision(), now.cluster());
     current = System.nanoTime();
   }
@@ -84,7 +94,7 @@ final class CacheUpdater implements AutoCloseable {
         }
         // Only after all changes are applied, so that unreadable rows are not skipped.
         lost = true;
-        feed.next(TURN_NANOS).ifPresent(rows::apply);
+        feed.next(TURN_NANOS).ifPresent(this::apply);
         lost = false;
         lastError = "";
         if (feed.heard() - current > 0) {
@@ -97,6 +107,11 @@ final class CacheUpdater implements AutoCloseable {
         warn(e.toString());
       }
     }
+  }
+
+  private void apply(Revision next) {
+    rows.apply(next);
+    checksum += next.events().stream().mapToLong(RowChecksum::difference).sum();
   }
 
   private void failed(E2dbException failure) {

@@ -60,7 +60,10 @@ public final class LiveRow<T> implements Live<T>, CacheUpdater.Rows {
   private Now read(Reader reader) {
     Optional<KeyValue> found =
         reader.keys(table, List.of(table.row(key))).get(0).getKvsList().stream().findFirst();
-    return new Now(new CacheUpdater.Present(reader.revision(), reader.cluster()), found);
+    return new Now(
+        new CacheUpdater.Present(
+            reader.revision(), reader.cluster(), RowChecksum.of(found.stream().toList())),
+        found);
   }
 
   @Override

@@ -90,7 +90,8 @@ public final class TableCache<T> implements Cache<T>, CacheUpdater.Rows {
         left = new KeyRange(KeyBytes.after(all.get(all.size() - 1).getKey()), left.to());
       }
     }
-    return new All(new CacheUpdater.Present(reader.revision(), reader.cluster()), all);
+    return new All(
+        new CacheUpdater.Present(reader.revision(), reader.cluster(), RowChecksum.of(all)), all);
   }
 
   private void change(long revision, Runnable work) {

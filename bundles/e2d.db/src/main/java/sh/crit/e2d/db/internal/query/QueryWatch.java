@@ -16,6 +16,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.ArgumentChecks;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.txn.OpenTable;
+import sh.crit.e2d.db.internal.watch.LastChange;
 import sh.crit.e2d.db.internal.watch.Revision;
 import sh.crit.e2d.db.internal.watch.TableFeed;
 import sh.crit.e2d.db.watch.Change;
@@ -32,6 +33,7 @@ public final class QueryWatch<T> implements Watch<T> {
   private final BoundFilter condition;
   private final LongFunction<Snapshot<T>> source;
   private final TableFeed feed;
+  private final LastChange lastChange;
   private boolean lost;
 
   /** The sum over the rows that the caller has; meaningless until all rows were read once. */
@@ -60,6 +62,7 @@ public final class QueryWatch<T> implements Watch<T> {
     this.condition = condition;
     this.source = source;
     this.feed = new TableFeed(etcd, table, OpenTable.below(table.rows()), after, this::isIntact);
+    this.lastChange = new LastChange(etcd, table, after);
     this.lost = after < 0;
     this.revision = Math.max(0, after);
   }
@@ -99,15 +102,7 @@ public final class QueryWatch<T> implements Watch<T> {
   }
 
   private boolean isIntact(long at) {
-    try {
-      return !loaded || source.apply(at).checksum() == checksum;
-    } catch (E2dbException e) {
-      if (e.reason() == Reason.UNAVAILABLE) {
-        throw e;
-      }
-      // The revision is compacted, or the table had another model then.
-      return source.apply(0).checksum() == checksum;
-    }
+    return loaded ? source.apply(at).checksum() == checksum : lastChange.isLastAt(at);
   }
 
   /** Returns a hash of a row that can be added to those of others; 0 for null. */
@@ -135,6 +130,7 @@ public final class QueryWatch<T> implements Watch<T> {
         change(event).ifPresent(changes::add);
       }
       lost = false;
+      lastChange.advance(next.get());
       revision = next.get().number();
       return changes.isEmpty()
           ? Optional.empty()

@@ -8,7 +8,7 @@ import java.util.function.ToLongFunction;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.key.KeyBytes;
 
-/** Reads ranges of any length page by page, in requests that are each at the newest revision. */
+/** Reads ranges of any length page by page. */
 public final class Pages {
   private static final int KEYS = 500;
 
@@ -25,14 +25,28 @@ public final class Pages {
 
   private Pages() {}
 
-  /** Visits all pages of a range; returns the sum of the visitor's results. */
+  /**
+   * Visits all pages of a range, each at the newest revision; returns the sum of the visitor's
+   * results.
+   */
   public static long walk(
       Etcd etcd, KeyRange range, boolean keysOnly, ToLongFunction<List<KeyValue>> work) {
+    return walk(etcd, range, 0, keysOnly, work);
+  }
+
+  /** Does the same at one revision, unless that is 0. */
+  public static long walk(
+      Etcd etcd,
+      KeyRange range,
+      long revision,
+      boolean keysOnly,
+      ToLongFunction<List<KeyValue>> work) {
     long sum = 0;
     RangeRequest.Builder request =
         RangeRequest.newBuilder()
             .setKey(range.from())
             .setRangeEnd(range.to())
+            .setRevision(revision)
             .setKeysOnly(keysOnly)
             .setLimit(FIRST_READ);
     while (true) {

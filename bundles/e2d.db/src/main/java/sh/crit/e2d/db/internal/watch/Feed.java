@@ -35,12 +35,6 @@ public final class Feed implements AutoCloseable {
 
   private static final long MAX_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** The Raft term of a new or restored cluster, after its first election. */
-  private static final long FIRST_TERM = 2;
-
-  /** No cluster is restored in less time. */
-  private static final long RESTORE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
   private final Etcd etcd;
   private final LongPredicate intact;
   private final KeyRange range;
@@ -59,10 +53,7 @@ public final class Feed implements AutoCloseable {
    */
   private long timeout = TIMEOUT_NANOS;
 
-  private long term;
-  private long started = System.nanoTime();
-
-  /** Whether the current stream was opened so late that it may have missed a restore. */
+  /** Whether the current stream was opened after a gap, in which it may have missed a restore. */
   private boolean resumed;
 
   private volatile long heard = System.nanoTime();
@@ -81,8 +72,8 @@ public final class Feed implements AutoCloseable {
   /**
    * Also notices a restore that keeps the cluster ID, after the revision has caught up.
    *
-   * @param intact whether the caller's state equals etcd's at a revision. It may be expensive, so
-   *     it is only asked if the Raft term suggests a restore, and not after a leader election
+   * @param intact whether the caller's state equals etcd's at a revision. It is asked after every
+   *     reconnect, because nothing in etcd's answers distinguishes such a restore from a restart
    */
   Feed(Etcd etcd, KeyRange range, long after, LongPredicate intact) {
     this.intact = intact;
@@ -92,7 +83,8 @@ public final class Feed implements AutoCloseable {
   }
 
   /**
-   * Starts again after another revision.
+   * Starts again after a revision that the caller has just read. It connects at once, so that the
+   * caller's state needs no check.
    *
    * @param of the ID of the cluster to which the revision belongs
    */
@@ -101,7 +93,15 @@ public final class Feed implements AutoCloseable {
     ready.clear();
     known = after;
     cluster = of;
-    started = System.nanoTime();
+    try {
+      stream = new WatchStream(etcd, range.from(), range.to(), known + 1, timeout);
+      resumed = false;
+      throwIfClosed();
+    } catch (StreamBrokenException | E2dbException e) {
+      LOGGER.debug("a watch connects again at its next read: {}", e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**
@@ -152,7 +152,7 @@ public final class Feed implements AutoCloseable {
 
   private void receive(long nanos) throws StreamBrokenException, InterruptedException {
     if (stream == null) {
-      resumed = System.nanoTime() - started > RESTORE_NANOS;
+      resumed = true;
       // To open a stream may take longer than the caller waits.
       if (!etcd.answers(range.from())) {
         throwIfClosed();
@@ -185,7 +185,7 @@ public final class Feed implements AutoCloseable {
     long from = answer.getHeader().getClusterId();
     boolean another = cluster != 0 && from != cluster;
     boolean restored = another || (answer.getCreated() && showsRestore(answer.getHeader()));
-    term = answer.getHeader().getRaftTerm();
+
     if (restored || answer.getCompactRevision() > 0) {
       disconnect();
       cluster = restored ? 0 : cluster;
@@ -219,11 +219,9 @@ public final class Feed implements AutoCloseable {
    * single member may only lag behind.
    */
   private boolean showsRestore(ResponseHeader header) throws StreamBrokenException {
-    boolean suspect =
-        resumed && (header.getRaftTerm() < term || header.getRaftTerm() <= FIRST_TERM);
     try {
       return (header.getRevision() < known && etcd.revision(range.from()) < known)
-          || (suspect && !intact.test(known));
+          || (resumed && !intact.test(known));
     } catch (E2dbException e) {
       if (e.reason() == Reason.UNAVAILABLE) {
         throw new StreamBrokenException(e.getMessage());

@@ -32,13 +32,26 @@ public final class TableFeed implements AutoCloseable {
    * See {@link Feed}.
    *
    * @param rows all of the table's, or some
+   * @param intact whether the caller's rows equal etcd's at a revision, 0 for the current one
    */
   public TableFeed(Etcd etcd, OpenTable table, KeyRange rows, long after, LongPredicate intact) {
     this.etcd = etcd;
     this.table = table;
     this.rows = rows;
-    this.feed = new Feed(etcd, rows, after, intact);
+    this.feed = new Feed(etcd, rows, after, revision -> isIntact(intact, revision));
     this.restores = table.seen().restores();
+  }
+
+  private static boolean isIntact(LongPredicate intact, long revision) {
+    try {
+      return intact.test(revision);
+    } catch (E2dbException e) {
+      if (e.reason() == Reason.UNAVAILABLE) {
+        throw e;
+      }
+      // The revision is compacted, or the table had another model then.
+      return intact.test(0);
+    }
   }
 
   /** See {@link Feed#restart}. */

@@ -1,0 +1,55 @@
+package sh.crit.e2d.db.internal.watch;
+
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.Event.EventType;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import java.util.List;
+import sh.crit.e2d.db.internal.etcd.Etcd;
+import sh.crit.e2d.db.internal.txn.KeyRange;
+import sh.crit.e2d.db.internal.txn.OpenTable;
+import sh.crit.e2d.db.internal.txn.Pages;
+
+/**
+ * The last change of a table that a watch has seen. It reveals a restore to a watch that never read
+ * all rows: if a restore takes back any change, it takes back the last one.
+ */
+public final class LastChange {
+  private final Etcd etcd;
+  private final OpenTable table;
+  private Revision last;
+
+  public LastChange(Etcd etcd, OpenTable table, long after) {
+    this.etcd = etcd;
+    this.table = table;
+    this.last = new Revision(after, List.of());
+  }
+
+  /** Records a revision, if it has changes. */
+  public void advance(Revision next) {
+    last = next.events().isEmpty() ? last : next;
+  }
+
+  /** Whether etcd has this change and no later one at a revision, 0 for the current one. */
+  public boolean isLastAt(long revision) {
+    return last.events().stream().allMatch(event -> isStored(event, revision))
+        && (revision == last.number()
+            || (isUnchanged(KeyRange.of(table.removals()), revision)
+                && isUnchanged(OpenTable.below(table.rows()), revision)));
+  }
+
+  private boolean isStored(Event event, long revision) {
+    KeyValue row = event.getKv();
+    return etcd.range(RangeRequest.newBuilder().setKey(row.getKey()).setRevision(revision).build())
+        .getKvsList()
+        .equals(event.getType() == EventType.PUT ? List.of(row) : List.of());
+  }
+
+  private boolean isUnchanged(KeyRange range, long revision) {
+    return Pages.walk(etcd, range, revision, true, this::countNewer) == 0;
+  }
+
+  private long countNewer(List<KeyValue> keys) {
+    return keys.stream().filter(key -> key.getModRevision() > last.number()).count();
+  }
+}
