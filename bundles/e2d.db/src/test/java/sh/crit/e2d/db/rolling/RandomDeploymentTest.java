@@ -1,6 +1,7 @@
 package sh.crit.e2d.db.rolling;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -136,13 +137,23 @@ class RandomDeploymentTest {
     int rank = service.equals(older) ? old.rank() : random.nextInt(3);
     Values row = new Values(id, "t" + random.nextInt(2), "c" + random.nextInt(30), rank);
     boolean taken = rows.values().stream().anyMatch(other -> other.code().equals(row.code()));
-    if (unique && taken && !row.code().equals(old.code())) {
-      assertEquals(
-          Reason.NOT_UNIQUE, assertThrows(E2dbException.class, () -> service.put(row)).reason());
-    } else {
+    boolean duplicate = unique && taken && !row.code().equals(old.code());
+    boolean forbidden = duplicate && isEnforced(service);
+    try {
       service.put(row);
+      assertFalse(forbidden, "a duplicate was accepted");
       rows.put(id, row);
+    } catch (E2dbException e) {
+      // The constraint may have been completed during the write.
+      if (e.reason() != Reason.NOT_UNIQUE || !duplicate || !isEnforced(service)) {
+        throw e;
+      }
     }
+  }
+
+  private static boolean isEnforced(DeployedService<?> service) {
+    return service.release.unique()
+        || service.db.tables().stream().noneMatch(table -> table.building().contains("code"));
   }
 
   private void deploy() {

@@ -30,7 +30,7 @@ import sh.crit.e2d.db.internal.model.TableModel;
  * @param secrets the IDs of the secrets in use: one, followed by the new one during a rotation;
  *     none without encryption
  * @param indexes the indexed fields by name of the index
- * @param building indexes that are not complete yet
+ * @param building indexes that are not complete yet, and the markers of {@link BuildRestart}
  * @param dropping the keys of indexes whose entries are being deleted
  * @param migrating the key after which rows may have an older version; empty if none has
  * @param dropped whether the whole table is being deleted
@@ -167,10 +167,21 @@ record Description(
     return ownIndexes || rows || !dropping.isEmpty();
   }
 
-  /** Returns the names of the incomplete indexes that a model lacks. */
+  /** Returns the names of the incomplete indexes that a model lacks, and their markers. */
   List<String> leftToOthers(TableModel model) {
     List<String> own = model.indexes().stream().map(IndexModel::name).toList();
-    return building.stream().filter(name -> !own.contains(name)).toList();
+    return building.stream().filter(name -> !own.contains(BuildRestart.indexOf(name))).toList();
+  }
+
+  /** Leaves out the markers that do not concern a program with that model. */
+  Description concerning(TableModel model) {
+    List<String> relevant = new ArrayList<>(building);
+    relevant.removeAll(leftToOthers(model).stream().filter(BuildRestart::isMarker).toList());
+    return with(relevant, dropping, migrating);
+  }
+
+  private List<String> incomplete() {
+    return building.stream().filter(name -> !BuildRestart.isMarker(name)).toList();
   }
 
   /** Returns what every operation of a program with that model needs to know of it. */
@@ -186,7 +197,7 @@ record Description(
               .toList();
     }
     return new TableState(
-        revision, Set.copyOf(building), secrets, new TableState.Others(more, moreIndexes));
+        revision, Set.copyOf(incomplete()), secrets, new TableState.Others(more, moreIndexes));
   }
 
   /**
@@ -226,12 +237,12 @@ record Description(
   /** Returns the model for those who have no class. */
   Schemas.Described described(long revision) {
     TableState state =
-        new TableState(revision, Set.copyOf(building), secrets, TableState.Others.NONE);
+        new TableState(revision, Set.copyOf(incomplete()), secrets, TableState.Others.NONE);
     return new Schemas.Described(info(), DescribedModel.of(info()), state);
   }
 
   TableInfo info() {
-    return new TableInfo(table, version, codec, key, fields, encrypted, indexes, building);
+    return new TableInfo(table, version, codec, key, fields, encrypted, indexes, incomplete());
   }
 
   /** Returns the name of an index's key in {@link #dropping}. */

@@ -219,7 +219,7 @@ final class Repair {
     for (int i = 0; i < there.size(); i++) {
       ByteString entry = there.get(i).getKey();
       Optional<KeyValue> row = rows.get(i);
-      if (row.isEmpty() || !table.hasEntry(attempt.state(table), row.get(), entry)) {
+      if (row.isEmpty() || !isNeeded(attempt, table, row.get(), entry)) {
         attempt.rely(table, entry, Optional.of(there.get(i)));
         attempt.rely(table, table.row(owners.get(i)), row);
         attempt.raw(table, entry, null);
@@ -227,5 +227,24 @@ final class Repair {
       }
     }
     return gone;
+  }
+
+  /** An overflow entry is needed until its row has the value's own entry, or another value. */
+  private static boolean isNeeded(
+      Attempt attempt, OpenTable table, KeyValue row, ByteString entry) {
+    if (table.hasEntry(attempt.state(table), row, entry)) {
+      return true;
+    }
+    ByteString key = row.getKey().substring(table.rows().size());
+    if (!table.isUnique(entry) || !entry.endsWith(key)) {
+      return false;
+    }
+    ByteString place = entry.substring(0, entry.size() - key.size());
+    return table.hasEntry(attempt.state(table), row, place)
+        && attempt
+            .peek(table, List.of(place))
+            .get(0)
+            .filter(own -> table.owner(own.getValue()).equals(key))
+            .isEmpty();
   }
 }

@@ -58,7 +58,7 @@ public final class TableMaintenance {
       }
       LastSeen since = table.seen();
       // With another model, indexes could be missing here and be recorded as complete.
-      Schemas.Stored at = schemas.check(table.model(), table.codec());
+      Schemas.Stored at = announce(table);
       Description now = at.description();
       table.state(now.state(at.revision(), table.model()));
       if (!now.unfinished(table.model())) {
@@ -80,6 +80,19 @@ public final class TableMaintenance {
     }
   }
 
+  /** Reads the description, and makes sure that the next duplicate changes it. */
+  private Schemas.Stored announce(OpenTable table) {
+    Optional<Schemas.Stored> announced = Optional.empty();
+    while (announced.isEmpty()) {
+      Schemas.Stored at = schemas.check(table.model(), table.codec());
+      announced =
+          BuildRestart.announcement(at, table.model())
+              .map(next -> schemas.write(next, at.revision()))
+              .orElse(Optional.of(at));
+    }
+    return announced.get();
+  }
+
   /**
    * Whether no work remains.
    *
@@ -91,19 +104,26 @@ public final class TableMaintenance {
 
   /** Records that the work is complete, unless there is more by now. */
   private void done(OpenTable table, LastSeen since, Description begun) {
+    Description work = begun.concerning(table.model());
+    Optional<Schemas.Stored> at;
+    do {
+      at =
+          unlessRestored(table, since)
+              .filter(found -> found.description().concerning(table.model()).asksFor(work));
+    } while (at.isPresent()
+        && schemas.write(completed(table, at.get().description()), at.get().revision()).isEmpty());
+  }
+
+  private static Description completed(OpenTable table, Description begun) {
     List<String> others = begun.leftToOthers(table.model());
     Description finished =
         begun.with(others, List.of(), others.isEmpty() ? Optional.empty() : begun.migrating());
     // The last step of a rotation: the new secret's entries are complete, and the former one's are
     // deleted.
-    Description next =
-        begun.secrets().size() > 1
-            ? finished.rotated(
-                table.indexes(table.state()).stream().filter(IndexModel::encrypted).toList())
-            : finished;
-    unlessRestored(table, since)
-        .filter(found -> found.description().asksFor(begun))
-        .ifPresent(found -> schemas.write(next, found.revision()));
+    return begun.secrets().size() > 1
+        ? finished.rotated(
+            table.indexes(table.state()).stream().filter(IndexModel::encrypted).toList())
+        : finished;
   }
 
   /** Reads the description; empty if a restore may have taken back a part of the work. */

@@ -2,7 +2,10 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
+import sh.crit.e2d.db.internal.key.KeyBytes;
+import sh.crit.e2d.db.internal.model.IndexModel;
+import sh.crit.e2d.db.internal.schema.BuildRestart;
 import sh.crit.e2d.db.internal.schema.TableState;
 import sh.crit.e2d.db.internal.txn.WriteSet.Change;
 
@@ -20,6 +26,9 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
  * constraint does not have an entry for every row yet. In a complete constraint each row has its
  * own entry. Here the entry may be missing, may belong to another row with the same value, or may
  * be left over from a row that has changed.
+ *
+ * <p>A program that does not declare the constraint may add duplicates. Each gets an overflow
+ * entry, whose key is that of the value's entry followed by the row's key.
  */
 final class UniqueClaims {
   private final Attempt attempt;
@@ -33,8 +42,14 @@ final class UniqueClaims {
   /** The entries that were looked up. */
   private final Set<ByteString> known = new HashSet<>();
 
-  /** The entries of constraints that this model lacks, if no row newly takes their value. */
+  /** The entries of constraints that this model lacks. */
   private final Set<ByteString> tolerated = new HashSet<>();
+
+  /** For each value, whether the transaction gives it to a row that did not have it. */
+  private final Map<ByteString, Boolean> places = new LinkedHashMap<>();
+
+  /** The overflow entries of new duplicates, with the keys of their rows. */
+  private final Map<ByteString, ByteString> overflow = new LinkedHashMap<>();
 
   /**
    * Looks up the entries.
@@ -53,8 +68,6 @@ final class UniqueClaims {
   }
 
   private void checkOwners() {
-    // For each value, whether the transaction gives it to a row that did not have it.
-    Map<ByteString, Boolean> places = new LinkedHashMap<>();
     changes.forEach(
         (key, change) -> {
           Set<ByteString> before = table.newUnique(state, key, change.before());
@@ -69,18 +82,19 @@ final class UniqueClaims {
     for (int i = 0; i < all.size(); i++) {
       ByteString place = all.get(i);
       found.get(i).ifPresent(entry -> holders.put(place, holder(entry)));
-      if (!places.get(place)
-          && state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
+      if (state.leftToOthers().stream().map(table::index).anyMatch(place::startsWith)) {
         tolerated.add(place);
         // The entry must not pass to a row whose write leaves it out.
         attempt.rely(table, place, found.get(i));
       }
-      // Whatever the entry says, a row without an entry may have the value. The commit finds
-      // conflicts with rows that this transaction does not change.
-      if (places.get(place) && holderOf(place).filter(row -> !changes.containsKey(row)).isEmpty()) {
-        requireFree(place);
-      }
     }
+    // Whatever the entry says, a row without an entry may have the value. The commit finds
+    // conflicts with rows that this transaction does not change.
+    requireFree(
+        all.stream()
+            .filter(place -> places.get(place) && !tolerated.contains(place))
+            .filter(place -> holderOf(place).filter(row -> !changes.containsKey(row)).isEmpty())
+            .toList());
   }
 
   private Optional<ByteString> holder(KeyValue entry) {
@@ -103,8 +117,31 @@ final class UniqueClaims {
     return holders.getOrDefault(place, Optional.empty());
   }
 
-  private void requireFree(ByteString place) {
-    for (ByteString row : attempt.uniqueValues(table).rowsWith(place)) {
+  private void requireFree(List<ByteString> taken) {
+    List<RangeResponse> duplicates =
+        attempt.ranges(
+            table,
+            taken.stream()
+                .map(
+                    place ->
+                        RangeRequest.newBuilder()
+                            .setKey(KeyBytes.after(place))
+                            .setRangeEnd(KeyBytes.endOf(place)))
+                .toList());
+    for (int i = 0; i < taken.size(); i++) {
+      ByteString place = taken.get(i);
+      requireNone(place, attempt.uniqueValues(table).rowsWith(place));
+      for (KeyValue entry : duplicates.get(i).getKvsList()) {
+        Optional<KeyValue> row = attempt.peek(table, List.of(table.row(entry.getValue()))).get(0);
+        if (row.isPresent() && table.hasEntry(state, row.get(), place)) {
+          requireNone(place, List.of(entry.getValue()));
+        }
+      }
+    }
+  }
+
+  private void requireNone(ByteString place, List<ByteString> rows) {
+    for (ByteString row : rows) {
       // Conflicts between the transaction's own rows are found when its changes are collected.
       if (!changes.containsKey(row)) {
         throw new E2dbException(
@@ -123,13 +160,39 @@ final class UniqueClaims {
   }
 
   /**
-   * Whether a row is an old duplicate that this model allows, and so is written without its entry.
+   * Whether a row is a duplicate that this model allows, and so is written without its entry.
    *
    * @param claimed the entries of the transaction's previous rows
    */
   boolean isAllowedDuplicate(ByteString place, ByteString row, Set<ByteString> claimed) {
     return tolerated.contains(place)
         && holderOf(place).map(holder -> !holder.equals(row)).orElse(claimed.contains(place));
+  }
+
+  /** Records that a row is written without its entry. */
+  void omit(ByteString place, ByteString row) {
+    if (places.get(place)) {
+      overflow.put(place.concat(row), row);
+    }
+  }
+
+  /** Returns the keys to write for new duplicates: overflow entries, and the description. */
+  Map<ByteString, ByteString> recordsOfDuplicates() {
+    if (overflow.isEmpty()) {
+      return Map.of();
+    }
+    List<String> indexes =
+        state.leftToOthers().stream()
+            .filter(
+                index ->
+                    overflow.keySet().stream().anyMatch(key -> key.startsWith(table.index(index))))
+            .map(IndexModel::name)
+            .toList();
+    Map<ByteString, ByteString> puts = new LinkedHashMap<>(overflow);
+    BuildRestart.forDuplicates(
+            attempt, table, indexes, Collections.min(overflow.values(), KeyBytes.ORDER))
+        .ifPresent(description -> puts.put(table.description(), description));
+    return puts;
   }
 
   /** Returns the entries that belong to no row. */

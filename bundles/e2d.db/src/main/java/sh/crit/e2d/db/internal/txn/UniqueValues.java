@@ -17,8 +17,8 @@ import sh.crit.e2d.db.internal.schema.TableState;
 /**
  * The values that rows have for unique constraints whose entries are not complete yet, identified
  * by the keys of these entries. Once all writers know a constraint, nobody takes such a value
- * without creating its entry. So the rows are read once, and only rows that had a value then are
- * checked again. Safe for use by several threads.
+ * without creating its entry or an overflow entry. So the rows are read once, and only rows that
+ * had a value then are checked again. Safe for use by several threads.
  */
 public final class UniqueValues {
   /** The lower bits of each value contain the page; etcd has no room for more pages. */

@@ -167,6 +167,7 @@ final class WriteSet {
             puts.put(key, value);
           }
         });
+    puts.putAll(claims.recordsOfDuplicates());
     return new Effects(puts, gone, absent);
   }
 
@@ -189,6 +190,7 @@ final class WriteSet {
     after.forEach(
         (entry, value) -> {
           if (sum.claims().isAllowedDuplicate(entry, key, sum.claimed())) {
+            sum.claims().omit(entry, key);
             return;
           }
           boolean ours = before.containsKey(entry);

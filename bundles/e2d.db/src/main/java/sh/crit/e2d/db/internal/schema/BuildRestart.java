@@ -1,0 +1,97 @@
+package sh.crit.e2d.db.internal.schema;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.db.internal.model.IndexModel;
+import sh.crit.e2d.db.internal.model.TableModel;
+import sh.crit.e2d.db.internal.txn.Attempt;
+import sh.crit.e2d.db.internal.txn.OpenTable;
+
+/**
+ * Restarts the build of a unique constraint when a program that does not declare it adds a
+ * duplicate, which a running build may already have passed.
+ *
+ * <p>The writer adds a marker with a revision to the description's incomplete indexes. No version
+ * of e2db completes a build if that list has changed, and every version removes the marker with the
+ * index.
+ *
+ * <p>A changed description makes all concurrent calls retry, so further duplicates leave it alone
+ * until a build begins. A build announces itself by replacing the marker. Builds of 1.0.0 only
+ * record their progress after their first page of rows.
+ */
+public final class BuildRestart {
+  private static final String DUPLICATE = " has a duplicate after revision ";
+  private static final String BEGUN = " is rebuilt after revision ";
+  private static final int FIRST_PAGE_OF_100 = 16;
+
+  private BuildRestart() {}
+
+  /**
+   * Returns the description to write with new duplicates; empty if no build can have passed them.
+   *
+   * @param row the lowest key of these rows
+   */
+  public static Optional<ByteString> forDuplicates(
+      Attempt attempt, OpenTable table, List<String> indexes, ByteString row) {
+    KeyValue stored = attempt.peek(table, List.of(table.description())).get(0).orElseThrow();
+    Description now = Description.decode(table.model().name(), stored.getValue());
+    boolean idle =
+        indexes.stream().allMatch(index -> hasDuplicate(now, index))
+            && now.migrating().equals(Optional.of(""));
+    return idle && isAfterFirstPage(attempt, table, row, stored.getModRevision())
+        ? Optional.empty()
+        : Optional.of(marked(now, indexes, DUPLICATE + stored.getModRevision()).encode());
+  }
+
+  /** Whether a full page of rows has preceded a row ever since a revision. */
+  private static boolean isAfterFirstPage(
+      Attempt attempt, OpenTable table, ByteString row, long since) {
+    RangeRequest.Builder before =
+        RangeRequest.newBuilder()
+            .setKey(table.rows())
+            .setRangeEnd(table.row(row))
+            .setKeysOnly(true)
+            .setLimit(FIRST_PAGE_OF_100);
+    return attempt.ranges(table, List.of(before)).get(0).getKvsList().stream()
+            .filter(key -> key.getCreateRevision() <= since)
+            .count()
+        == FIRST_PAGE_OF_100;
+  }
+
+  /** Returns the description to write before a model's indexes are built, if one is needed. */
+  static Optional<Description> announcement(Schemas.Stored at, TableModel model) {
+    List<String> indexes =
+        model.indexes().stream()
+            .map(IndexModel::name)
+            .filter(index -> hasDuplicate(at.description(), index))
+            .toList();
+    return indexes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(marked(at.description(), indexes, BEGUN + at.revision()));
+  }
+
+  private static boolean hasDuplicate(Description now, String index) {
+    return now.building().stream().anyMatch(name -> name.startsWith(index + DUPLICATE));
+  }
+
+  private static Description marked(Description now, List<String> indexes, String marker) {
+    List<String> building = new ArrayList<>(now.building());
+    building.removeIf(name -> isMarker(name) && indexes.contains(indexOf(name)));
+    indexes.forEach(index -> building.add(index + marker));
+    return now.with(building, now.dropping(), Optional.of(""));
+  }
+
+  /** The name of an index has no space. */
+  static boolean isMarker(String name) {
+    return name.contains(" ");
+  }
+
+  /** Returns the index of a marker, or else the name itself. */
+  static String indexOf(String name) {
+    return name.split(" ", 2)[0];
+  }
+}
