@@ -101,19 +101,21 @@ final class Losses {
         .anyMatch(stored -> Long.parseLong(stored.group(1)) >= revision);
   }
 
-  /** The operator takes the running cluster back to a backup, and then makes the next one. */
+  /** The operator takes the running cluster back to a point in time, and then makes a backup. */
   static void orderedRestore(Scene scene) {
     ChaosNode node = scene.victim();
     long safe = expectLoss(scene);
     long former = node.endpoint().status(PATIENCE).getHeader().getClusterId();
     Ordered.insist(node, "backup");
-    String newest = backups(node).last();
+    scene.stage().clients().awaitWrite();
+    long revision = history(scene).lastWritten();
+    Waits.until("the writes are stored", () -> isStored(scene.members(), revision));
 
     scene.stage().clients().awaitWrite();
     scene.step(
-        "restored from " + newest,
+        "restored to revision " + revision,
         () -> {
-          Ordered.insist(node, "restore", newest);
+          Ordered.insist(node, "restore", "--at", Long.toString(revision));
           Waits.until("another cluster", () -> !Set.of(0L, former).contains(clusterId(node)));
         });
     resume(scene, safe);
