@@ -333,9 +333,11 @@ class RestoreIT {
 
     cluster.nodes().all().forEach(Node::run);
     for (Node each : cluster.nodes().all()) {
-      JsonObject status =
-          each.awaitStatus("to ask for an order", s -> waits(s).contains("e2d restore " + works));
-      assertEquals("waiting", status.get("state").getAsString());
+      each.awaitStatus(
+          "to wait for a restore command",
+          s ->
+              waits(s).contains("e2d restore " + works)
+                  && s.get("state").getAsString().equals("waiting"));
     }
     node.bin("e2d", "restore", works, "--confirm", awaitPlan(node, works)).orFail();
 
