@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.StatusView;
@@ -168,7 +168,11 @@ public final class StatusText {
   /** For people, "degraded" always means that clients can write. The state in JSON does not. */
   private static String state(StatusView view, Assessment assessment) {
     String word =
-        view.state() == NodeStatus.DEGRADED ? assessment.condition() : view.state().name();
+        switch (view.state()) {
+          case DEGRADED -> assessment.condition();
+          case FOUNDING -> "bootstrapping";
+          default -> view.state().name();
+        };
     return word.toLowerCase(Locale.ROOT) + (view.reason().isEmpty() ? "" : ": " + view.reason());
   }
 
@@ -191,6 +195,13 @@ public final class StatusText {
         listed == 0
             ? HumanText.count(view.requiredClusterSize(), "member") + " required"
             : listed + " of " + HumanText.count(view.requiredClusterSize(), "member"));
+    long unreachable =
+        view.members().stream()
+            .filter(each -> !each.answers() && each.status() != MemberView.Status.UNKNOWN)
+            .count();
+    if (unreachable > 0) {
+      parts.add(unreachable + " unreachable");
+    }
     parts.add(view.leader().isEmpty() ? "leader unknown" : "leader " + view.leader());
     return String.join(", ", parts);
   }

@@ -89,6 +89,6 @@ public final class BackupReport {
                     + b.time()
                     + (b.verified().isEmpty() ? ", not verified" : "")
                     + (changesAfter(b) > 0 ? ", with incremental backups since" : ""))
-        .orElse("none yet");
+        .orElse("this node knows no backup yet");
   }
 }

@@ -113,7 +113,9 @@ public record Readiness(
 
   /** The state for people, to whom "degraded" means that clients can still write. */
   private String word() {
-    return degraded() ? assessment().condition().toLowerCase(Locale.ROOT) : state;
+    return degraded()
+        ? assessment().condition().toLowerCase(Locale.ROOT)
+        : state.replace("founding", "bootstrapping");
   }
 
   /** Whether clients are served. */

@@ -50,7 +50,7 @@ class StartMonitorTest {
               new Readiness("{}", "a", "founding", "all founders agree", 0, waitingFor, List.of()),
               seconds(second));
     }
-    assertEquals(List.of("founding: waiting for a name that resolves"), said);
+    assertEquals(List.of("bootstrapping: waiting for a name that resolves"), said);
     assertTrue(news && second < 65, () -> "not within a minute");
   }
 
