@@ -184,7 +184,8 @@ public final class Feed implements AutoCloseable {
   private void take(WatchResponse answer) throws StreamBrokenException {
     long from = answer.getHeader().getClusterId();
     boolean another = cluster != 0 && from != cluster;
-    boolean restored = another || (answer.getCreated() && showsRestore(answer.getHeader()));
+    boolean opened = answer.getCreated() && !answer.getCanceled();
+    boolean restored = another || (opened && showsRestore(answer.getHeader()));
 
     if (restored || answer.getCompactRevision() > 0) {
       disconnect();
