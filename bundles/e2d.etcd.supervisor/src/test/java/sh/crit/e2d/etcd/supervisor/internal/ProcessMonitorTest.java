@@ -26,7 +26,8 @@ class ProcessMonitorTest {
 
   @Test
   void aClientWritesNoLinesOfItsOwnIntoTheLog() throws Exception {
-    String log = "{\"msg\":\"rejected\",\"server-name\":\"a\\nERROR\\u001b[2J\"}\n";
+    String log =
+        "{\"level\":\"warn\",\"msg\":\"rejected\",\"server-name\":\"a\\nERROR\\u001b[2J\"}\n";
     assertEquals(List.of("a ERROR [2J"), forwardedFields(log, false));
   }
 
