@@ -117,7 +117,7 @@ record HelpCommands(ProgramContext context) implements ProgramCommand {
         ? "usage: e2d COMMAND [-c FILE] [--output text|json] ...\n\n"
             + Help.overview(catalog)
             + "\nWithout -c: the configuration of the last start, else /etc/e2d.yaml, else built-in defaults.\n"
-            + "Exit codes: 0 success, 1 degraded or refused, 2 wrong usage or configuration, 3 not running.\n"
+            + "Exit codes: 0 success, 1 failed or refused, 2 wrong usage or configuration, 3 not running.\n"
         : Help.about(catalog, name);
   }
 

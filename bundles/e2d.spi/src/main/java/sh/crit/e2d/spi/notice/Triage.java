@@ -231,6 +231,10 @@ public final class Triage {
       return Optional.of(
           "make sure that the backup store is readable and contains the backups, and the node continues automatically; e2d snapshot check tests the store");
     }
+    if (waits(WaitingState.PAUSED) && lacksMembers()) {
+      return Optional.of(
+          "start the missing members, and then run e2d resume. If you resume first, e2d may remove them");
+    }
     Set<String> harmless = Set.of(WaitingState.MOMENT.code(), WaitingState.SPARE.code());
     return status.codedWaits().stream()
         .filter(each -> !harmless.contains(each.code()))

@@ -103,6 +103,7 @@ class TriageTest {
     "RUNNING, up !backup-unusable, Healthy, yes, see the warning, backup-unusable",
     "RUNNING, up storeless !members-missing, Degraded, yes, at risk, snapshot.file",
     "DEGRADED, up up down +member-lost !member-unreachable, Degraded, yes, fewer, member-lost",
+    "RUNNING, up up down +paused !member-unreachable, Degraded, yes, fewer, start the missing",
     "LEARNER, up, Degraded, only through other, no known risk, wait",
     "WAITING, +in-progress, Unavailable, not through, at risk, its message",
     "WAITING, empty +backup-needed, Unavailable, not through, cannot get a backup, readable",

@@ -182,7 +182,7 @@ final class GcsStore extends HttpStore {
       String kept = reply.header("Range").filter(r -> r.matches("bytes=0-[0-9]{1,15}")).orElse("");
       long next = kept.isEmpty() ? 0 : Long.parseLong(kept.substring(8)) + 1 - sent;
       if (next <= from || next > bytes.length) {
-        throw failure(ErrorCode.UNREACHABLE, key, "the upload does not go on");
+        throw failure(ErrorCode.UNREACHABLE, key, "the upload is stalled");
       }
       return next < bytes.length ? put(bytes, (int) next, total) : reply;
     }

@@ -138,7 +138,7 @@ public final class StatusText {
     page.field("peer URL", view.peerUrl());
     page.field("client URL", view.clientUrl());
     page.field("gossip", gossip(view));
-    page.field("reachable", present(view));
+    page.field("gossip peers", present(view));
   }
 
   private static void companion(TextBuilder page, StatusView view, CompanionView part) {
@@ -197,7 +197,7 @@ public final class StatusText {
             : listed + " of " + HumanText.count(view.requiredClusterSize(), "member"));
     long unreachable =
         view.members().stream()
-            .filter(each -> !each.answers() && each.status() != MemberView.Status.UNKNOWN)
+            .filter(each -> each.status() == MemberView.Status.UNREACHABLE)
             .count();
     if (unreachable > 0) {
       parts.add(unreachable + " unreachable");

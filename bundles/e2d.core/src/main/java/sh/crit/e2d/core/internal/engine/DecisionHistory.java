@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -49,6 +50,7 @@ final class DecisionHistory {
           .addKeyValue("step", decision.step().map(Step::describe).orElse("none"))
           .addKeyValue("waitingFor", decision.waitingFor())
           .addKeyValue("refused", decision.refused())
+          .addKeyValue("codes", decision.waits().stream().map(Notice::code).distinct().toList())
           .log(decision.reason());
     }
     if (!served && decision.status() == NodeStatus.RUNNING) {

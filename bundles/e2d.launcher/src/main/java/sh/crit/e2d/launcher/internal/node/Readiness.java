@@ -207,7 +207,8 @@ public record Readiness(
 
   /** The awaited conditions in one line. */
   String line() {
-    String detail = waitingFor.isEmpty() ? reason : "waiting for " + waitingFor.get(0);
+    String code = codes().stream().findFirst().map(first -> " [" + first + "]").orElse("");
+    String detail = waitingFor.isEmpty() ? reason : "waiting for " + waitingFor.get(0) + code;
     return waits() && !waitingFor.isEmpty()
         ? detail
         : word() + (detail.isEmpty() ? "" : ": " + detail);

@@ -180,7 +180,8 @@ public final class SnapshotCommand implements Command {
             > 1;
     BackupView newest = several ? snapshots.state().newest() : null;
     String changes =
-        "with the stored changes" + (newest == null ? "" : " of cluster " + newest.clusterId());
+        "with the incremental backups"
+            + (newest == null ? "" : " of cluster " + newest.clusterId());
     Optional.ofNullable(snapshots.state().newest())
         .map(BackupView::id)
         .filter(id -> backups.stream().skip(1).anyMatch(backup -> backup.id().equals(id)))

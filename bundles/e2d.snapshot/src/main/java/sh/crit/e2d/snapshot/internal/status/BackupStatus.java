@@ -79,7 +79,7 @@ public final class BackupStatus {
     SURVIVOR(WarningCode.BACKUP_FAILED, "the latest writes of this member are not stored: "),
     DISK(WarningCode.DISK_SPACE, DiskReserve.WARNING),
     PRUNING(WarningCode.BACKUP_MAINTENANCE, "old backups are not deleted: "),
-    MERGING(WarningCode.BACKUP_MAINTENANCE, "small chunks of changes pile up: "),
+    MERGING(WarningCode.BACKUP_MAINTENANCE, "incremental backups are not being merged: "),
     DRILL(WarningCode.RESTORE_TEST_FAILED, "the last restore test failed: "),
     CHANGES(WarningCode.BACKUP_FAILED, "changes between backups are not stored: "),
     LEASES(

@@ -50,7 +50,7 @@ class TextTest {
         peer URL       https://10.0.0.1:2380
         client URL     https://10.0.0.1:2379
         gossip         10.0.0.1:7980 (encrypted)
-        reachable      alpha beta (paused)
+        gossip peers   alpha beta (paused)
         certificates   server until 2026-03-02T03:04:05Z
         last backup    revision 4700, 2026-01-02T03:04:05Z, verified
         backed up      writes at least up to revision 4700, as of 2026-01-02T03:04:05Z
