@@ -49,8 +49,10 @@ class ReportIT {
           .atMost(Node.PATIENCE)
           .until(
               () ->
-                  Stream.of("b", "d", "e", "j", "m")
+                  Stream.of("b", "d", "e", "j")
                       .allMatch(place -> nodes.get(1).output().contains(place + SECRET)));
+      assertTrue(
+          Files.readString(nodes.get(1).dataDir().resolve("e2d/log/etcd.log")).contains("mzebra"));
       nodes.forEach(
           node -> assertFalse(node.output().contains("f" + SECRET), "the token is logged"));
 

@@ -183,7 +183,7 @@ class StatusPageIT {
     await().atMost(Node.PATIENCE).until(() -> browser.text("#offline").isEmpty());
 
     browser.driver.navigate().refresh();
-    browser.awaitText("#events", "leads");
+    browser.awaitText("#events", "is unreachable");
     browser.element("#kind option[value=order]").click();
     browser.awaitText("#events", "pause → done");
     assertTrue(third.ask("test-alert").orFail().contains("alerts.webhook"));
