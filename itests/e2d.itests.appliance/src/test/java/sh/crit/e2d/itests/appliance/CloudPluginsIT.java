@@ -149,11 +149,12 @@ class CloudPluginsIT {
     try (FakeOpenStack cloud = new FakeOpenStack();
         LocalApi hetzner = new LocalApi(request -> Told.of(200, servers))) {
       cloud.add(HOST, Map.of("cluster", "etcd"));
-      cloud.add("127.0.0.2", Map.of("cluster", "etcd")).put("status", "SHUTOFF");
       Map<String, String> environment = new HashMap<>(cloud.environment());
       environment.putAll(
           Map.of("OS_CLOUD", "", "HCLOUD_TOKEN", "t", "HCLOUD_ENDPOINT", hetzner.url()));
       run("discovery: {type: openstack/metadata, matches: {cluster: etcd}}", environment);
+      // An empty node would wait for a stopped machine.
+      cloud.add("127.0.0.2", Map.of("cluster", "etcd")).put("status", "SHUTOFF");
       awaitDiscovered("its status is SHUTOFF");
 
       node.configure("discovery: {type: hetzner/labels, matches: {selector: etcd=prod}}");
