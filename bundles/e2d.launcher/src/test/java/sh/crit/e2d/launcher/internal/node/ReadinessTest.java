@@ -67,13 +67,14 @@ class ReadinessTest {
   @Test
   void isDegradedOnlyWhileClientsCanWrite() throws E2dException {
     Readiness lost = coded(DEGRADED, "x", WaitingState.QUORUM);
-    assertEquals("unavailable: waiting for x", lost.line());
+    assertEquals("unavailable: waiting for x [no-quorum]", lost.line());
     assertTrue(lost.report().startsWith("a is unavailable"), lost.report());
     assertEquals(
-        "possibly unavailable: waiting for x",
+        "possibly unavailable: waiting for x [etcd-timeout]",
         coded(DEGRADED, "x", WaitingState.UNANSWERED).line());
     assertEquals(
-        "degraded: waiting for x", coded(DEGRADED + QUORUM, "x", WaitingState.SICKNESS).line());
+        "degraded: waiting for x [member-unhealthy]",
+        coded(DEGRADED + QUORUM, "x", WaitingState.SICKNESS).line());
     assertEquals("a is unavailable", Readiness.parse("{" + DEGRADED + "}").report());
   }
 
