@@ -96,13 +96,13 @@ public final class SharedOrders {
         });
   }
 
-  /** The earlier release may refuse a newer token, if the position in it depends on an index. */
+  /** A release may refuse the tokens of another one. */
   private static boolean follow(Query<Order> query, Bookmark mark) {
     try {
       expect(mark.query(), mark.rest(), ids(query.page(100, mark.token()).rows()));
       return true;
     } catch (E2dbException e) {
-      boolean mayRefuse = OLD && !mark.old() && !mark.query().equals("by key");
+      boolean mayRefuse = OLD != mark.old();
       if (!mayRefuse || e.reason() != E2dbException.Reason.BAD_CURSOR) {
         throw e;
       }

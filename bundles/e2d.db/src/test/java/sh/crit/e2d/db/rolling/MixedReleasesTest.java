@@ -29,7 +29,6 @@ import sh.crit.e2d.db.Encrypted;
 import sh.crit.e2d.db.Filter;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Index;
-import sh.crit.e2d.db.Query;
 import sh.crit.e2d.db.Secret;
 import sh.crit.e2d.db.Table;
 import sh.crit.e2d.db.TableOptions;
@@ -197,16 +196,15 @@ class MixedReleasesTest {
   }
 
   @Test
-  void tokensThatDependOnAnIndexHaveAFormThat100Refuses() {
-    Query<First> red = older.where(Filter.eq(First::team, "red"));
-    assertEquals(1, form(red));
-    E2dbTable<ByTeam> newer = db.table(ByTeam.class);
-    assertEquals(2, form(red));
-    assertEquals(2, form(newer.query().orderBy("team")));
-    assertEquals(1, form(newer.query()));
-  }
-
-  private static int form(Query<?> query) {
-    return Base64.getUrlDecoder().decode(query.page(1).next().orElseThrow())[0];
+  void aTokenOf100AndATruncatedTokenAreRefused() {
+    String token = older.query().page(1).next().orElseThrow();
+    byte[] old = Base64.getUrlDecoder().decode(token);
+    old[0] = 1;
+    for (String bad :
+        List.of(Base64.getUrlEncoder().encodeToString(old), token.substring(0, 40), "")) {
+      assertEquals(
+          Reason.BAD_CURSOR,
+          assertThrows(E2dbException.class, () -> older.query().page(1, bad)).reason());
+    }
   }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -260,17 +259,9 @@ class RandomDeploymentTest {
     while (page.next().isPresent() && found.size() <= IDS) {
       String token = page.next().orElseThrow();
       DeployedService<?> service = serving().get(choices.nextInt(serving().size()));
-      page =
-          paged.query().on(service.table).page(2, choices.nextBoolean() ? token : asOf100(token));
+      page = paged.query().on(service.table).page(2, token);
       found.addAll(page.rows());
     }
     paged.query().verify(paged.rows(), found);
-  }
-
-  /** The tokens of 1.0.0 differ only in their first byte. */
-  private static String asOf100(String token) {
-    byte[] bytes = Base64.getUrlDecoder().decode(token);
-    bytes[0] = 1;
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }

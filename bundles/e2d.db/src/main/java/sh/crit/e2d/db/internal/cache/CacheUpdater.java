@@ -10,6 +10,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Pages;
+import sh.crit.e2d.db.internal.txn.RowChecksum;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 import sh.crit.e2d.db.internal.watch.TableFeed;

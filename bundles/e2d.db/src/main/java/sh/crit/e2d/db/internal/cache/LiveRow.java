@@ -15,6 +15,7 @@ import sh.crit.e2d.db.cache.Live;
 import sh.crit.e2d.db.internal.txn.KeyRange;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 import sh.crit.e2d.db.internal.txn.Reader;
+import sh.crit.e2d.db.internal.txn.RowChecksum;
 import sh.crit.e2d.db.internal.txn.Scope;
 import sh.crit.e2d.db.internal.watch.Revision;
 

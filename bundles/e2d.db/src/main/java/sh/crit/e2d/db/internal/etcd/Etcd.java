@@ -52,6 +52,7 @@ public final class Etcd implements AutoCloseable {
   private final EtcdUser user;
   private final ChannelSelector channels;
   private final LearnedMembers learned;
+  private final ConnectionTracker connection = new ConnectionTracker();
   private final Duration timeout;
   private final AtomicInteger current = new AtomicInteger();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -99,6 +100,13 @@ public final class Etcd implements AutoCloseable {
     failed.resetConnectBackoff();
   }
 
+  /**
+   * Returns a random ID that changes when a call follows a reconnect, as it does after a restore.
+   */
+  public int connection() {
+    return connection.id();
+  }
+
   /** Reads a range. */
   public RangeResponse range(RangeRequest request) {
     return read((channel, millis) -> kv(channel, millis).range(request));
@@ -141,11 +149,14 @@ public final class Etcd implements AutoCloseable {
   /**
    * Runs a transaction that is applied at most once.
    *
+   * @param precondition runs before each attempt to send the request
    * @throws OutcomeUnknown if it may have been applied, or may still be
    */
-  public TxnResponse once(TxnRequest request) throws OutcomeUnknown {
+  public TxnResponse once(TxnRequest request, Runnable precondition) throws OutcomeUnknown {
     Attempts attempts = new Attempts(timeout);
     while (true) {
+      connection.renewUnlessConnected(channel());
+      precondition.run();
       ManagedChannel channel = channel();
       try {
         return user.call(channel, () -> kv(channel, attempts.millis()).txn(request));
@@ -215,11 +226,14 @@ public final class Etcd implements AutoCloseable {
       ManagedChannel channel = channel();
       try {
         T answer = user.call(channel, () -> call.at(channel, attempts.millis()));
+        connection.answered(channel);
         learned.begin();
         return answer;
       } catch (StatusRuntimeException e) {
         leave(channel);
         throwIfFinal(e);
+        // A proxy can keep the connection open while etcd is down.
+        connection.renew();
         attempts.next(e);
       }
     }

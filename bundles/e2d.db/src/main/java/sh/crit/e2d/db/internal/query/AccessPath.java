@@ -54,7 +54,8 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
                             : new KeyRange(KeyBytes.after(place), range.to())))
             .filter(range -> !range.isEmpty())
             .toList();
-    return new AccessPath(index, left, gaps);
+    // The first page has found no gaps at this revision.
+    return new AccessPath(index, left, IndexGaps.NONE);
   }
 
   String name() {

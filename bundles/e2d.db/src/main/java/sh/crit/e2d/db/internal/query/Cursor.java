@@ -1,8 +1,12 @@
 package sh.crit.e2d.db.internal.query;
 
 import com.google.protobuf.ByteString;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 
@@ -13,22 +17,31 @@ import sh.crit.e2d.db.E2dbException.Reason;
  * @param description the revision of the table's description: after a change the same query may use
  *     another index
  * @param query distinguishes the query from others
+ * @param rows the rows up to this position
+ * @param connections the IDs of the connections that have read or verified these rows
  * @param place the position of the last row
- * @param samePlan whether all models of the table have the same plan for the query
  */
-record Cursor(long revision, long description, int query, ByteString place, boolean samePlan) {
-  private static final byte SAME_PLAN = 1;
+record Cursor(
+    long revision,
+    long description,
+    int query,
+    PagedRows rows,
+    List<Integer> connections,
+    ByteString place) {
+  /** Earlier forms cannot be verified. e2db 1.0.0 refuses this one. */
+  private static final byte FORM = 3;
 
-  /**
-   * e2db 1.0.0 refuses this form. It would look for the position in its own plan, and lose rows.
-   */
-  private static final byte ANY_PLAN = 2;
+  /** Limits a token's length. A connection that was left out verifies the rows again. */
+  private static final int MAX_CONNECTIONS = 255;
 
-  private static final int HEAD = 1 + 2 * Long.BYTES + Integer.BYTES;
+  private static final int HEAD = 2 + 4 * Long.BYTES + Integer.BYTES;
 
   String token() {
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD + place.size());
-    bytes.put(samePlan ? SAME_PLAN : ANY_PLAN).putLong(revision).putLong(description).putInt(query);
+    ByteBuffer bytes =
+        ByteBuffer.allocate(HEAD + connections.size() * Integer.BYTES + place.size());
+    bytes.put(FORM).putLong(revision).putLong(description).putInt(query);
+    bytes.putLong(rows.count()).putLong(rows.hash()).put((byte) connections.size());
+    connections.forEach(bytes::putInt);
     bytes.put(place.asReadOnlyByteBuffer());
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
   }
@@ -39,23 +52,37 @@ record Cursor(long revision, long description, int query, ByteString place, bool
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(token));
-      byte form = bytes.remaining() > HEAD ? bytes.get() : 0;
-      if (form == SAME_PLAN || form == ANY_PLAN) {
-        return new Cursor(
-            bytes.getLong(),
-            bytes.getLong(),
-            bytes.getInt(),
-            ByteString.copyFrom(bytes),
-            form == SAME_PLAN);
+      if (bytes.get() != FORM) {
+        throw bad("is not a page token of this version of e2db", null);
       }
-      throw bad("is not a page token", null);
-    } catch (IllegalArgumentException e) {
+      Cursor cursor =
+          new Cursor(
+              bytes.getLong(),
+              bytes.getLong(),
+              bytes.getInt(),
+              new PagedRows(bytes.getLong(), bytes.getLong()),
+              IntStream.range(0, Byte.toUnsignedInt(bytes.get()))
+                  .mapToObj(i -> bytes.getInt())
+                  .toList(),
+              ByteString.copyFrom(bytes));
+      if (cursor.revision < 1 || cursor.rows.count() < 1 || cursor.place.isEmpty()) {
+        throw bad("is not a page token", null);
+      }
+      return cursor;
+    } catch (IllegalArgumentException | BufferUnderflowException e) {
       throw bad("is not a page token", e);
     }
   }
 
-  void mustBeOf(Cursor other) {
-    if (query != other.query || description != other.description) {
+  List<Integer> connectionsWith(int connection) {
+    return Stream.concat(Stream.of(connection), connections.stream())
+        .distinct()
+        .limit(MAX_CONNECTIONS)
+        .toList();
+  }
+
+  void mustBeOf(int otherQuery, long otherDescription) {
+    if (query != otherQuery || description != otherDescription) {
       throw bad("belongs to another query, or the table has changed since", null);
     }
   }
@@ -67,7 +94,7 @@ record Cursor(long revision, long description, int query, ByteString place, bool
     }
   }
 
-  private static E2dbException bad(String what, Throwable cause) {
+  static E2dbException bad(String what, Throwable cause) {
     return new E2dbException(
         Reason.BAD_CURSOR, "", "the token " + what + "; start with the first page", cause);
   }

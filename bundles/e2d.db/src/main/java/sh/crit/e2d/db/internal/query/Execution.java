@@ -31,6 +31,7 @@ public final class Execution {
   private final BoundFilter condition;
   private final Planner planner;
   private Planner.Plan plan;
+  private boolean resumed;
 
   public Execution(OpenTable table, QuerySpec spec, Reader reader) {
     this.table = table;
@@ -87,9 +88,20 @@ public final class Execution {
    */
   Stream<Placed> placed(ByteString after, long wanted) {
     if (after != null) {
-      plan = planner.resume(condition, after);
+      resume(after);
     }
     return execute(after, wanted);
+  }
+
+  /** Returns the rows of earlier pages, in the order that has led to their last position. */
+  Stream<Placed> upTo(ByteString place, long count) {
+    resume(place);
+    return execute(null, count).limit(count);
+  }
+
+  private void resume(ByteString place) {
+    plan = planner.resume(condition, place);
+    resumed = true;
   }
 
   private Stream<Placed> execute(ByteString after, long wanted) {
@@ -100,7 +112,7 @@ public final class Execution {
   private Stream<Placed> withoutIndexes(ByteString after, long wanted) {
     Planner.Plan rows = planner.withoutIndexes(condition);
     // A later page only looks for gaps if it continues a sort in memory.
-    plan = after == null ? rows : rows.sorted();
+    plan = resumed ? rows.sorted() : rows;
     return execute(after, wanted);
   }
 
@@ -191,7 +203,7 @@ public final class Execution {
     return accesses.stream()
         .flatMap(access -> access.place(table, secret, written.getKey(), document).stream())
         .limit(1)
-        .map(place -> Row.of(written.getKey(), place, document));
+        .map(place -> Row.of(written.getKey(), place, ByteString.EMPTY, document));
   }
 
   private ByteString place(Row row) {

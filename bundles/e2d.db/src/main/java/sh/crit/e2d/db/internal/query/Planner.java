@@ -63,9 +63,7 @@ final class Planner {
     if (scan.sort() || ranges.stream().noneMatch(range -> range.holds(place))) {
       return plan(condition).sorted();
     }
-    // The first page has found no gaps at this revision.
-    return new Plan(
-        List.of(new AccessPath(index, ranges, IndexGaps.NONE)), scan.used(), scan.left(), false);
+    return scan;
   }
 
   private Plan plan(List<BoundFilter> terms, Candidate best) {

@@ -71,17 +71,17 @@ final class Scan implements Iterator<Row> {
   private void rows(List<ByteString> places, List<ByteString> values) {
     List<Map<String, Object>> documents = table.codec().decodeAll(places, values);
     for (int i = 0; i < documents.size(); i++) {
-      page.add(row(places.get(i), documents.get(i)));
+      page.add(row(places.get(i), values.get(i), documents.get(i)));
     }
   }
 
-  private Row row(ByteString place, Map<String, Object> document) {
+  private Row row(ByteString place, ByteString stored, Map<String, Object> document) {
     if (access.index().isEmpty()) {
       ByteString key = place.substring(table.rows().size());
       table.codec().mustBeOf(key, document);
-      return Row.of(key, place, document);
+      return Row.of(key, place, stored, document);
     }
-    Row row = Row.of(table.model(), place, document);
+    Row row = Row.of(table.model(), place, stored, document);
     if (table.codec().seals() && access.place(table, secret(), row.key(), document).isEmpty()) {
       throw new E2dbException(
           Reason.BAD_DATA,

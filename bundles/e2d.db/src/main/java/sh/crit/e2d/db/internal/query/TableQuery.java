@@ -1,6 +1,5 @@
 package sh.crit.e2d.db.internal.query;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -144,73 +143,20 @@ public final class TableQuery<T> implements Query<T> {
 
   @Override
   public Page<T> page(int size) {
-    return page(size, Optional.empty());
+    return pages(size).first();
   }
 
   @Override
   public Page<T> page(int size, String token) {
-    return page(size, Optional.of(Cursor.parse(token)));
+    Cursor last = Cursor.parse(token);
+    return pages(size).after(last);
   }
 
-  private Page<T> page(int size, Optional<Cursor> after) {
+  private PageReader<T> pages(int size) {
     if (size < 1) {
       throw bad("", "a page of " + size + " rows is too small; pass 1 or more");
     }
-    if (after.isEmpty()) {
-      return scope.read(table, reader -> read(reader, size, null));
-    }
-    Cursor last = after.get();
-    if (scope.transactional()) {
-      return scope.read(
-          table,
-          reader -> {
-            last.mustBeAt(reader.revision());
-            return next(reader, size, last);
-          });
-    }
-    if (last.description() > table.state().revision()) {
-      // The token may come from a program that has seen a newer description. This reads it again.
-      scope.read(table, reader -> reader.keys(table, List.of(table.removals())));
-    }
-    return scope.readAt(table, last.revision(), reader -> next(reader, size, last));
-  }
-
-  private Page<T> next(Reader reader, int size, Cursor last) {
-    last.mustBeOf(cursor(reader, ByteString.EMPTY));
-    return read(reader, size, placeOf(last));
-  }
-
-  private Page<T> read(Reader reader, int size, ByteString after) {
-    long skip = after == null ? spec.skip() : 0;
-    List<Execution.Placed> found =
-        on(reader).placed(after, size + 1L + skip).skip(skip).limit(size + 1L).toList();
-    List<T> rows = found.stream().limit(size).map(one -> object(one.row())).toList();
-    return new Page<>(
-        rows,
-        found.size() > size
-            ? Optional.of(cursor(reader, found.get(size - 1).place()).token())
-            : Optional.empty());
-  }
-
-  private Cursor cursor(Reader reader, ByteString place) {
-    String query = condition().identity() + " " + spec.order() + " " + spec.reverse();
-    String secret = reader.state(table).writing();
-    boolean fullScan = spec.order().isEmpty() && spec.filter().equals(QuerySpec.ALL.filter());
-    return new Cursor(
-        reader.revision(),
-        reader.state(table).revision(),
-        table.codec().fingerprint(secret, query),
-        table.codec().sealPlace(secret, place),
-        fullScan || table.indexes(reader.state(table)).isEmpty());
-  }
-
-  private ByteString placeOf(Cursor cursor) {
-    try {
-      return table.codec().openPlace(cursor.place());
-    } catch (E2dbException e) {
-      throw new E2dbException(
-          Reason.BAD_CURSOR, "", "the token was changed; start with the first page", e);
-    }
+    return new PageReader<>(table, scope, spec, size, this::object);
   }
 
   @Override

@@ -73,6 +73,11 @@ public final class Attempt implements Reader {
     return fewer.size() <= most && snapshot.count(wider) <= MAX_COMPARED ? fewer : compares;
   }
 
+  /** The compares of a range only notice newer rows, but a restore brings back older ones. */
+  void verifyReads() {
+    snapshot.verify();
+  }
+
   Collection<WriteSet> written() {
     return written.values();
   }

@@ -8,13 +8,20 @@ import sh.crit.e2d.db.internal.model.TableModel;
 public final class Row {
   private final TableModel model;
   private final ByteString place;
+  private final ByteString stored;
   private final Map<String, Object> document;
   private ByteString key;
 
-  private Row(TableModel model, ByteString key, ByteString place, Map<String, Object> document) {
+  private Row(
+      TableModel model,
+      ByteString key,
+      ByteString place,
+      ByteString stored,
+      Map<String, Object> document) {
     this.model = model;
     this.key = key;
     this.place = place;
+    this.stored = stored;
     this.document = document;
   }
 
@@ -23,13 +30,15 @@ public final class Row {
    *
    * @param place see {@link #place}
    */
-  public static Row of(ByteString key, ByteString place, Map<String, Object> document) {
-    return new Row(null, key, place, document);
+  public static Row of(
+      ByteString key, ByteString place, ByteString stored, Map<String, Object> document) {
+    return new Row(null, key, place, stored, document);
   }
 
   /** Creates a row whose key is computed from the document when it is needed, which is rare. */
-  public static Row of(TableModel model, ByteString place, Map<String, Object> document) {
-    return new Row(model, null, place, document);
+  public static Row of(
+      TableModel model, ByteString place, ByteString stored, Map<String, Object> document) {
+    return new Row(model, null, place, stored, document);
   }
 
   /** Returns its key without the prefix of rows. */
@@ -51,5 +60,10 @@ public final class Row {
   /** Returns its fields in their stored form. */
   public Map<String, Object> document() {
     return document;
+  }
+
+  /** Returns its value in etcd; empty for a row that is not committed yet. */
+  public ByteString stored() {
+    return stored;
   }
 }

@@ -30,6 +30,7 @@ public final class SnapshotReader implements Reader {
   /** The tables whose known state was checked. */
   private final Set<OpenTable> checked = new HashSet<>();
 
+  private final ReadLog log;
   private final boolean pinned;
   private long revision;
   private long cluster;
@@ -44,6 +45,7 @@ public final class SnapshotReader implements Reader {
       Etcd etcd, int operationLimit, long revision, Function<OpenTable, TableState> known) {
     this.known = known;
     this.etcd = etcd;
+    this.log = new ReadLog(etcd);
     this.operationLimit = operationLimit;
     this.revision = revision;
     this.pinned = revision != 0;
@@ -54,22 +56,27 @@ public final class SnapshotReader implements Reader {
     List<RangeResponse> found = new ArrayList<>(requests.size());
     for (int from = 0; from < requests.size(); from += operationLimit) {
       int to = Math.min(requests.size(), from + operationLimit);
-      found.addAll(together(table, requests.subList(from, to)));
+      List<RangeRequest> batch =
+          requests.subList(from, to).stream()
+              .map(one -> one.setRevision(revision).build())
+              .toList();
+      List<RangeResponse> answers = together(table, batch);
+      log.add(revision, batch, answers);
+      found.addAll(answers);
     }
     return found;
   }
 
-  private List<RangeResponse> together(OpenTable table, List<RangeRequest.Builder> requests) {
-    requests.forEach(request -> request.setRevision(revision));
+  private List<RangeResponse> together(OpenTable table, List<RangeRequest> requests) {
     boolean check = !pinned && !checked.contains(table);
     if (!check && requests.size() == 1) {
-      return List.of(etcd.range(requests.get(0).build()));
+      return List.of(etcd.range(requests.get(0)));
     }
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     if (check) {
       txn.addCompare(Requests.changedAt(table.description(), state(table).revision()));
     }
-    requests.forEach(request -> txn.addSuccess(Requests.range(request.build())));
+    requests.forEach(request -> txn.addSuccess(Requests.range(request)));
     LastSeen seen = table.seen();
     TxnResponse response = etcd.repeatable(txn.build());
     // An index may have been completed only after this revision.
@@ -85,6 +92,11 @@ public final class SnapshotReader implements Reader {
       table.seenAt(revision);
     }
     return response.getResponsesList().stream().map(ResponseOp::getResponseRange).toList();
+  }
+
+  /** See {@link ReadLog#verify}. */
+  void verify() {
+    log.verify();
   }
 
   /** Does nothing, because nothing is written. */

@@ -137,7 +137,7 @@ public final class Transactions implements AutoCloseable {
     ByteString id = marks.transaction();
     TxnResponse response;
     try {
-      response = etcd.once(commit.request(mark, id));
+      response = etcd.once(commit.request(mark, id), attempt::verifyReads);
     } catch (OutcomeUnknown e) {
       long found = marks.resolve(mark, id, e);
       if (found == 0 && e.refusal().isPresent()) {

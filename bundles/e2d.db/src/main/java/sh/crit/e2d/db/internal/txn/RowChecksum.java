@@ -1,4 +1,4 @@
-package sh.crit.e2d.db.internal.cache;
+package sh.crit.e2d.db.internal.txn;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.Event.EventType;
@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /** Computes a checksum of stored rows that can be updated with each change. */
-final class RowChecksum {
+public final class RowChecksum {
   private RowChecksum() {}
 
-  static long of(List<KeyValue> rows) {
+  public static long of(List<KeyValue> rows) {
     return rows.stream().mapToLong(RowChecksum::hash).sum();
   }
 
@@ -18,7 +18,7 @@ final class RowChecksum {
    * Returns what an event adds. If its previous value was compacted, the next comparison fails and
    * the rows are loaded again.
    */
-  static long difference(Event event) {
+  public static long difference(Event event) {
     return (event.getType() == EventType.PUT ? hash(event.getKv()) : 0)
         - (event.hasPrevKv() ? hash(event.getPrevKv()) : 0);
   }

@@ -1,0 +1,27 @@
+package sh.crit.e2d.db.internal.query;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * The rows that a paged query has returned or skipped so far.
+ *
+ * @param hash covers their stored bytes, which are the same for every model. It is cryptographic,
+ *     because applications hand tokens to their clients
+ */
+record PagedRows(long count, long hash) {
+  static final PagedRows NONE = new PagedRows(0, 0);
+
+  PagedRows plus(Execution.Placed row) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(ByteBuffer.allocate(Long.BYTES).putLong(hash).array());
+      digest.update(row.place().asReadOnlyByteBuffer());
+      digest.update(row.row().stored().asReadOnlyByteBuffer());
+      return new PagedRows(count + 1, ByteBuffer.wrap(digest.digest()).getLong());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}
