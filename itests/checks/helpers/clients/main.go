@@ -53,14 +53,18 @@ func connect(address string) *clientv3.Client {
 func balance(address, file string) {
 	listener := must(net.Listen("tcp", address))
 	for {
-		client := must(listener.Accept())
-		member, err := net.Dial("tcp", strings.TrimSpace(string(must(os.ReadFile(file)))))
-		if err != nil {
-			client.Close()
-			continue
+		go forward(must(listener.Accept()), file)
+	}
+}
+
+// forward queues a connection until the member is up. Refused clients would back off for up to two minutes, depending on the outage.
+func forward(client net.Conn, file string) {
+	for ; ; time.Sleep(pause) {
+		if member, err := net.Dial("tcp", strings.TrimSpace(string(must(os.ReadFile(file))))); err == nil {
+			go pass(client, member)
+			pass(member, client)
+			return
 		}
-		go pass(client, member)
-		go pass(member, client)
 	}
 }
 
