@@ -76,9 +76,9 @@ public interface Query<T> {
    * Returns the next page of the same query, at the revision of the first page.
    *
    * @param token {@link Page#next}
-   * @throws E2dbException BAD_CURSOR if the token belongs to another query, transaction or version
-   *     of e2db, or if a restore has changed the earlier pages; COMPACTED if etcd no longer has the
-   *     revision: start again with the first page
+   * @throws E2dbException BAD_CURSOR if the token belongs to another query or version of e2db, or
+   *     inside of a transaction to another one, or if a restore has changed the earlier pages;
+   *     COMPACTED if etcd no longer has the revision: start again with the first page
    */
   Page<T> page(int size, String token);
 

@@ -2,13 +2,19 @@ package sh.crit.e2d.db;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +40,9 @@ class ReusedRevisionTest {
   private static final int ROWS = 600;
 
   record Score(@Id int id, @Index int rank, int points, String text) {}
+
+  @Table(value = "score", version = 2)
+  record Labelled(@Id int id, @Index int rank, int points, @Index String label) {}
 
   @TempDir private Path dir;
   private RealEtcd etcd;
@@ -131,6 +140,75 @@ class ReusedRevisionTest {
   }
 
   @Test
+  void aMigrationRepeatsTheStepsThatWereLost() {
+    AtomicReference<EtcdBackup> backup = new AtomicReference<>();
+
+    Query<Labelled> kept =
+        migrate(
+            Map.of(
+                100L,
+                () -> backup.set(EtcdBackup.of(etcd)),
+                300L,
+                () -> restoreAndCatchUp(backup.get())));
+
+    assertEquals(ROWS, kept.count());
+  }
+
+  @Test
+  void aTokenIsRefusedIfItsIndexIsIncompleteAgain() {
+    AtomicReference<EtcdBackup> backup = new AtomicReference<>();
+    Query<Labelled> kept = migrate(Map.of(300L, () -> backup.set(EtcdBackup.of(etcd))));
+    String token = kept.page(2).next().orElseThrow();
+
+    restoreAndCatchUp(backup.get());
+
+    assertEquals(
+        Reason.BAD_CURSOR,
+        assertThrows(E2dbException.class, () -> kept.page(ROWS, token)).reason());
+  }
+
+  @Test
+  void theFirstWriteWithAPasswordSucceeds() {
+    etcd.etcdctl("user", "add", "root:secret");
+    etcd.etcdctl("user", "grant-role", "root", "root");
+    etcd.etcdctl("auth", "enable");
+    Path file = dir.resolve("backup.db");
+    etcd.etcdctl("--user=root:secret", "snapshot", "save", file.toString());
+    try (E2db user = E2db.connect(E2dbConfig.of(etcd.clientUrl).withUser("root", "secret"))) {
+      E2dbTable<Score> table = user.table(Score.class);
+      table.insert(score(0, "lost"));
+
+      new EtcdBackup(etcd, file).restore();
+
+      assertEquals(table.insert(score(0, "new")), table.query().first().orElseThrow());
+    }
+  }
+
+  /** Runs each event once, when the migration rewrites the row with its ID. */
+  private Query<Labelled> migrate(Map<Long, Runnable> events) {
+    Map<Long, Runnable> due = new ConcurrentHashMap<>(events);
+    Thread dryRun = Thread.currentThread();
+    E2dbTable<Labelled> table =
+        db.table(
+            Labelled.class,
+            TableOptions.none()
+                .inBackground()
+                .migrate(
+                    1,
+                    row -> {
+                      if (!Thread.currentThread().equals(dryRun)) {
+                        Optional.ofNullable(due.remove(((Number) row.get("id")).longValue()))
+                            .ifPresent(Runnable::run);
+                      }
+                      row.put("label", row.remove("text"));
+                      return row;
+                    }));
+    assertTrue(db.awaitMigration(table, Duration.ofSeconds(60)));
+    assertEquals(Map.of(), due);
+    return table.where(Filter.eq(Labelled::label, "kept"));
+  }
+
+  @Test
   void pagesAndStreamsContinueIfTheBackupHasTheirRevision() {
     Iterator<Score> stream = scores.query().stream().iterator();
     List<Score> all = scores.all();
@@ -173,9 +251,16 @@ class ReusedRevisionTest {
   }
 
   private void restoreAndCatchUp(EtcdBackup backup) {
+    long reached = revision();
     backup.restore();
-    for (int i = 0; i < 3; i++) {
+    for (long at = revision(); at < reached; at++) {
       etcd.etcdctl("put", "/other", "value");
+    }
+  }
+
+  private long revision() {
+    try (E2db other = connect()) {
+      return other.revision();
     }
   }
 

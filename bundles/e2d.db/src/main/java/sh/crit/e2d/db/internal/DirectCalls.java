@@ -70,8 +70,19 @@ final class DirectCalls {
     while (true) {
       attempts.next(Set.of(table));
       try {
-        return work.apply(
-            new SnapshotReader(etcd, operationLimit, revision, of -> state(of, revision)));
+        int connection = table.connection();
+        TableState used = table.state();
+        R result =
+            work.apply(
+                new SnapshotReader(etcd, operationLimit, revision, of -> state(of, revision)));
+        if (connection != etcd.connection()) {
+          // A restore may have taken back the description.
+          refresh.accept(table);
+          if (used.revision() != table.state().revision() || used.contradicts(table.state())) {
+            throw new Conflict("the description");
+          }
+        }
+        return result;
       } catch (Conflict e) {
         if (attempts.count == READ_ATTEMPTS) {
           throw new E2dbException(

@@ -56,7 +56,9 @@ final class CallFailures {
     String text = String.valueOf(failure.getStatus().getDescription());
     for (Map.Entry<String, Reason> known : FINAL.entrySet()) {
       if (text.contains(known.getKey())) {
-        return Optional.of(new E2dbException(known.getValue(), "", "etcd: " + text, failure));
+        String advice = known.getValue() == Reason.COMPACTED ? "; restart the query" : "";
+        return Optional.of(
+            new E2dbException(known.getValue(), "", "etcd: " + text + advice, failure));
       }
     }
     return switch (failure.getStatus().getCode()) {

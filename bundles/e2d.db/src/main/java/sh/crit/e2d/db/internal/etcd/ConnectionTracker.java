@@ -23,8 +23,12 @@ final class ConnectionTracker {
     id = random.nextInt();
   }
 
+  boolean isConnected(ManagedChannel channel) {
+    return connected.contains(channel);
+  }
+
   void renewUnlessConnected(ManagedChannel channel) {
-    if (!connected.contains(channel)) {
+    if (!isConnected(channel)) {
       renew();
     }
   }

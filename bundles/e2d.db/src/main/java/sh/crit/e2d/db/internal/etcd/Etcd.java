@@ -14,6 +14,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
@@ -146,8 +147,18 @@ public final class Etcd implements AutoCloseable {
     return read((channel, millis) -> kv(channel, millis).txn(request));
   }
 
+  /** Does the same, and runs a precondition before each attempt. */
+  public TxnResponse repeatable(TxnRequest request, Runnable precondition) {
+    return read(
+        (channel, millis) -> {
+          connection.renewUnlessConnected(channel);
+          precondition.run();
+          return kv(channel, millis).txn(request);
+        });
+  }
+
   /**
-   * Runs a transaction that is applied at most once.
+   * Runs a transaction that is applied at most once. It must compare a key.
    *
    * @param precondition runs before each attempt to send the request
    * @throws OutcomeUnknown if it may have been applied, or may still be
@@ -155,9 +166,16 @@ public final class Etcd implements AutoCloseable {
   public TxnResponse once(TxnRequest request, Runnable precondition) throws OutcomeUnknown {
     Attempts attempts = new Attempts(timeout);
     while (true) {
-      connection.renewUnlessConnected(channel());
+      if (!connection.isConnected(channel())) {
+        // Unlike the write, a read can be repeated if etcd hangs on a login from before a restore.
+        revision(request.getCompare(0).getKey());
+      }
       precondition.run();
       ManagedChannel channel = channel();
+      if (!connection.isConnected(channel)) {
+        attempts.next(Status.UNAVAILABLE.asRuntimeException());
+        continue;
+      }
       try {
         return user.call(channel, () -> kv(channel, attempts.millis()).txn(request));
       } catch (StatusRuntimeException e) {

@@ -61,13 +61,18 @@ public final class Schemas {
 
   /** Writes a description unless it has changed meanwhile; empty if it has. */
   Optional<Stored> write(Description description, long since) {
+    return write(description, since, () -> {});
+  }
+
+  Optional<Stored> write(Description description, long since, Runnable precondition) {
     ByteString key = layout.table(description.table());
     TxnResponse response =
         etcd.repeatable(
             TxnRequest.newBuilder()
                 .addCompare(Requests.changedAt(key, since))
                 .addSuccess(Requests.put(key, description.encode()))
-                .build());
+                .build(),
+            precondition);
     return response.getSucceeded()
         ? Optional.of(new Stored(description, response.getHeader().getRevision()))
         : Optional.empty();
@@ -77,14 +82,15 @@ public final class Schemas {
    * Deletes a description unless it has changed meanwhile. The key of removals remains as a
    * tombstone, which tells a dropped table from one that a restore took back.
    */
-  void remove(String table, long since) {
+  void remove(String table, long since, Runnable precondition) {
     ByteString key = layout.table(table);
     etcd.repeatable(
         TxnRequest.newBuilder()
             .addCompare(Requests.changedAt(key, since))
             .addSuccess(Requests.delete(key))
             .addSuccess(Requests.put(layout.removals(table), ByteString.EMPTY))
-            .build());
+            .build(),
+        precondition);
   }
 
   /** Returns the revision at which a missing table was dropped; 0 if it has no tombstone. */
@@ -314,6 +320,10 @@ public final class Schemas {
 
   private static E2dbException differs(Description table, String what) {
     return new E2dbException(Reason.SCHEMA_DIFFERS, table.table(), what);
+  }
+
+  int connection() {
+    return etcd.connection();
   }
 
   Layout layout() {

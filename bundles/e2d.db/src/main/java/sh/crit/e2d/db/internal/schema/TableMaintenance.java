@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,32 +53,40 @@ public final class TableMaintenance {
     String name = table.model().name();
     LOGGER.info(
         "table {}: migrating rows and indexes to version {}", name, table.model().version());
-    while (true) {
-      if (!table.dropped()) {
-        transactions.refresh(table);
-      }
-      LastSeen since = table.seen();
-      // With another model, indexes could be missing here and be recorded as complete.
-      Schemas.Stored at = announce(table);
-      Description now = at.description();
-      table.state(now.state(at.revision(), table.model()));
-      if (!now.unfinished(table.model())) {
-        return;
-      }
-      now.migrating().ifPresent(from -> rows(table, from, key -> note(table, since, now, key)));
-      for (IndexModel index : table.model().indexes()) {
-        if (now.building().contains(index.name())) {
-          sweep(table, index);
-        }
-      }
-      for (String place : now.dropping()) {
-        clear(
-            schemas.layout().data(name).concat(ByteString.copyFromUtf8(place + "/")),
-            name,
-            still -> still.dropping().contains(place));
-      }
-      done(table, since, now);
+    boolean finished = false;
+    while (!finished) {
+      finished = MaintenancePass.run(etcd, name, pass -> migrateOnce(table, pass));
     }
+  }
+
+  /** Continues from the stored progress; returns true if there was nothing to do. */
+  private boolean migrateOnce(OpenTable table, MaintenancePass pass) {
+    String name = table.model().name();
+    if (!table.dropped()) {
+      transactions.refresh(table);
+    }
+    LastSeen since = table.seen();
+    // With another model, indexes could be missing here and be recorded as complete.
+    Schemas.Stored at = announce(table);
+    Description now = at.description();
+    table.state(now.state(at.revision(), table.model()));
+    if (!now.unfinished(table.model())) {
+      return true;
+    }
+    now.migrating().ifPresent(from -> rows(table, from, key -> note(table, pass, since, now, key)));
+    for (IndexModel index : table.model().indexes()) {
+      if (now.building().contains(index.name())) {
+        sweep(table, index);
+      }
+    }
+    for (String place : now.dropping()) {
+      clear(
+          schemas.layout().data(name).concat(ByteString.copyFromUtf8(place + "/")),
+          name,
+          still -> still.dropping().contains(place));
+    }
+    done(table, pass, since, now);
+    return false;
   }
 
   /** Reads the description, and makes sure that the next duplicate changes it. */
@@ -103,7 +112,7 @@ public final class TableMaintenance {
   }
 
   /** Records that the work is complete, unless there is more by now. */
-  private void done(OpenTable table, LastSeen since, Description begun) {
+  private void done(OpenTable table, MaintenancePass pass, LastSeen since, Description begun) {
     Description work = begun.concerning(table.model());
     Optional<Schemas.Stored> at;
     do {
@@ -111,7 +120,9 @@ public final class TableMaintenance {
           unlessRestored(table, since)
               .filter(found -> found.description().concerning(table.model()).asksFor(work));
     } while (at.isPresent()
-        && schemas.write(completed(table, at.get().description()), at.get().revision()).isEmpty());
+        && schemas
+            .write(completed(table, at.get().description()), at.get().revision(), pass::verify)
+            .isEmpty());
   }
 
   private static Description completed(OpenTable table, Description begun) {
@@ -136,7 +147,8 @@ public final class TableMaintenance {
   }
 
   /** Records how far a migration has come, so that another process can continue it. */
-  private void note(OpenTable table, LastSeen since, Description begun, ByteString key) {
+  private void note(
+      OpenTable table, MaintenancePass pass, LastSeen since, Description begun, ByteString key) {
     if (!begun.leftToOthers(table.model()).isEmpty()) {
       // The programs that declare those indexes still have to check these rows for duplicates.
       return;
@@ -146,7 +158,7 @@ public final class TableMaintenance {
             at ->
                 at.description()
                     .reached(begun, key.toStringUtf8())
-                    .ifPresent(next -> schemas.write(next, at.revision())));
+                    .ifPresent(next -> schemas.write(next, at.revision(), pass::verify)));
   }
 
   /**
@@ -213,11 +225,16 @@ public final class TableMaintenance {
 
   /** Rebuilds all index entries; returns how many were wrong. */
   public long reindex(OpenTable table) {
-    long wrong = rows(table, "", key -> LOGGER.debug("reindexed up to {}", key));
-    for (IndexModel index : table.indexes(table.state())) {
-      wrong += sweep(table, index);
-    }
-    return wrong;
+    LongAdder wrong = new LongAdder();
+    return MaintenancePass.run(
+        etcd,
+        table.model().name(),
+        pass -> {
+          wrong.add(rows(table, "", key -> LOGGER.debug("reindexed up to {}", key)));
+          table.indexes(table.state()).forEach(index -> wrong.add(sweep(table, index)));
+          pass.verify();
+          return wrong.sum();
+        });
   }
 
   private long rows(
@@ -302,8 +319,14 @@ public final class TableMaintenance {
     if (at.isEmpty()) {
       return false;
     }
-    clear(schemas.layout().data(table), table, Description::dropped);
-    schemas.remove(table, at.get().revision());
-    return true;
+    long marked = at.get().revision();
+    return MaintenancePass.run(
+        etcd,
+        table,
+        pass -> {
+          clear(schemas.layout().data(table), table, Description::dropped);
+          schemas.remove(table, marked, pass::verify);
+          return true;
+        });
   }
 }

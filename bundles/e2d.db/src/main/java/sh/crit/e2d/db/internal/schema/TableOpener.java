@@ -33,6 +33,7 @@ public final class TableOpener {
         new OpenTable(model, schemas.layout(), codec, describe(model, codec, options), options);
     Schemas.Lookup now = schemas.lookUp(model.name(), 0);
     table.seen(table.seen().at(now.header()));
+    table.connection(schemas.connection());
     if (now.stored().filter(stored -> stored.description().unfinished(model)).isPresent()) {
       if (options.background()) {
         background.begin(table);
@@ -68,6 +69,7 @@ public final class TableOpener {
     LastSeen seen = table.seen();
     long known = table.state().revision();
     Schemas.Lookup now = schemas.lookUp(model.name(), 0);
+    int connection = schemas.connection();
     boolean restored = seen.showsRestore(now.header()) || lostDescription(table, known, now);
     if (now.stored().isEmpty() && (!restored || wasDropped(table, seen, now.header()))) {
       table.seen(seen.asDropped());
@@ -80,6 +82,7 @@ public final class TableOpener {
     Schemas.Stored found = Schemas.check(now.stored(), model, table.codec());
     table.state(found.description().state(found.revision(), model));
     table.seen(seen.at(now.header()));
+    table.connection(connection);
     if (restored && found.description().unfinished(model)) {
       background.begin(table);
     }

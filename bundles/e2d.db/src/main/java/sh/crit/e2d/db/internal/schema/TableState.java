@@ -39,6 +39,16 @@ public record TableState(long revision, Set<String> building, List<String> secre
     return new TableState(revision, incomplete, secrets, others);
   }
 
+  /** Whether the same revision has another description, which only a restore can cause. */
+  public boolean contradicts(TableState other) {
+    return revision == other.revision && !content().equals(other.content());
+  }
+
+  private List<Object> content() {
+    return List.of(
+        building, secrets, others.fields, others.indexes.stream().map(IndexModel::name).toList());
+  }
+
   /** Returns the incomplete indexes that the model lacks. Programs that declare them build them. */
   public List<IndexModel> leftToOthers() {
     return others.indexes().stream().filter(index -> building.contains(index.name())).toList();

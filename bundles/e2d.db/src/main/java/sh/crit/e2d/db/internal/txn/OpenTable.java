@@ -43,6 +43,7 @@ public final class OpenTable {
   private volatile TableState state;
   private volatile Sequence sequence;
   private volatile boolean dropped;
+  private volatile int connection;
 
   /** Null until needed. */
   private final AtomicReference<FutureTask<UniqueValues>> uniqueValues = new AtomicReference<>();
@@ -105,6 +106,19 @@ public final class OpenTable {
     sequence = null;
     uniqueValues.set(null);
     seen.updateAndGet(last -> last.restores() == now.restores() ? now.restored() : last);
+  }
+
+  /** Returns the {@linkplain Etcd#connection connection} on which its description was last read. */
+  public int connection() {
+    return connection;
+  }
+
+  /** Stores it, and after a reconnect forgets the values that a restore may have changed. */
+  public void connection(int current) {
+    if (current != connection) {
+      uniqueValues.set(null);
+    }
+    connection = current;
   }
 
   public RangeEnds ends() {

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
@@ -20,6 +21,7 @@ import sh.crit.e2d.db.internal.etcd.Requests;
  */
 final class ReadLog {
   private final Etcd etcd;
+  private final BooleanSupplier sameDescriptions;
   private final List<Logged> reads = new ArrayList<>();
   private int connection;
 
@@ -29,7 +31,8 @@ final class ReadLog {
   /** The request is serialized, because a stream can read millions of single keys. */
   private record Logged(ByteString request, long checksum) {}
 
-  ReadLog(Etcd etcd) {
+  ReadLog(Etcd etcd, BooleanSupplier sameDescriptions) {
+    this.sameDescriptions = sameDescriptions;
     this.etcd = etcd;
     this.connection = etcd.connection();
   }
@@ -52,7 +55,8 @@ final class ReadLog {
     int current = etcd.connection();
     if (current != connection) {
       logLatest();
-      if (!reads.stream().allMatch(read -> checksum(repeat(read)) == read.checksum())) {
+      if (!sameDescriptions.getAsBoolean()
+          || !reads.stream().allMatch(read -> checksum(repeat(read)) == read.checksum())) {
         throw new E2dbException(
             Reason.COMPACTED, "", "etcd was restored while the rows were read; repeat the query");
       }

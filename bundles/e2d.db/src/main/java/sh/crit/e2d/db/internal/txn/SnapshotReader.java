@@ -45,7 +45,7 @@ public final class SnapshotReader implements Reader {
       Etcd etcd, int operationLimit, long revision, Function<OpenTable, TableState> known) {
     this.known = known;
     this.etcd = etcd;
-    this.log = new ReadLog(etcd);
+    this.log = new ReadLog(etcd, () -> checked.stream().allMatch(this::hasSameDescription));
     this.operationLimit = operationLimit;
     this.revision = revision;
     this.pinned = revision != 0;
@@ -92,6 +92,14 @@ public final class SnapshotReader implements Reader {
       table.seenAt(revision);
     }
     return response.getResponsesList().stream().map(ResponseOp::getResponseRange).toList();
+  }
+
+  private boolean hasSameDescription(OpenTable table) {
+    RangeRequest request =
+        RangeRequest.newBuilder().setKey(table.description()).setRevision(revision).build();
+    return pinned
+        || etcd.range(request).getKvsList().stream()
+            .anyMatch(found -> found.getModRevision() == state(table).revision());
   }
 
   /** See {@link ReadLog#verify}. */

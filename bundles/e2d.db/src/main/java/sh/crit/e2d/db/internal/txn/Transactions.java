@@ -12,6 +12,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.OutcomeUnknown;
 import sh.crit.e2d.db.internal.key.Layout;
+import sh.crit.e2d.db.internal.schema.TableState;
 
 /** Runs transactions, and repeats them after conflicts. Safe for use by several threads. */
 public final class Transactions implements AutoCloseable {
@@ -131,20 +132,27 @@ public final class Transactions implements AutoCloseable {
   private boolean commit(Attempt attempt) {
     Commit commit = new Commit(attempt, limits);
     if (commit.isEmpty()) {
+      verifyDescriptions(attempt);
       return true;
     }
     IdempotencyTokens.Mark mark = marks.acquire();
     ByteString id = marks.transaction();
     TxnResponse response;
     try {
-      response = etcd.once(commit.request(mark, id), attempt::verifyReads);
+      response =
+          etcd.once(
+              commit.request(mark, id),
+              () -> {
+                attempt.verifyReads();
+                verifyDescriptions(attempt);
+              });
     } catch (OutcomeUnknown e) {
       long found = marks.resolve(mark, id, e);
       if (found == 0 && e.refusal().isPresent()) {
         throw e.refusal().get();
       }
       return found != 0 && applied(commit, found);
-    } catch (E2dbException e) {
+    } catch (E2dbException | Conflict e) {
       // Refused without effect, so the token has not changed.
       marks.release(mark);
       throw e;
@@ -158,6 +166,21 @@ public final class Transactions implements AutoCloseable {
     release(mark, response);
     commit.refused(response);
     return false;
+  }
+
+  /** Requests only compare the revision of a description, which a restored cluster can reuse. */
+  private void verifyDescriptions(Attempt attempt) {
+    for (OpenTable table : attempt.tables()) {
+      boolean reconnected = table.connection() != etcd.connection();
+      if (reconnected) {
+        refresh.accept(table);
+      }
+      TableState used = attempt.state(table);
+      // An incomplete constraint was checked against cached values.
+      if (used.contradicts(table.state()) || (reconnected && table.hasNewUnique(used))) {
+        throw new Conflict("the description of " + table.model().name());
+      }
+    }
   }
 
   private static boolean applied(Commit commit, long revision) {
