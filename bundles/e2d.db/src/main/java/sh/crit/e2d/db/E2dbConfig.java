@@ -270,6 +270,9 @@ public record E2dbConfig(
    * Returns a copy that uses the given endpoints alone, for example because they are those of a
    * proxy. Otherwise e2db also uses the members that etcd names, if they answer, unless it would
    * send them a password without TLS.
+   *
+   * <p>The proxy should forward TCP connections. A gRPC proxy can hide a restore, so a write after
+   * a pause costs one additional read.
    */
   public E2dbConfig withFixedEndpoints() {
     return with(copy -> copy.fixed = true);

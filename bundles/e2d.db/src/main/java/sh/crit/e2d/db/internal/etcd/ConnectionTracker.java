@@ -1,19 +1,36 @@
 package sh.crit.e2d.db.internal.etcd;
 
+import io.etcd.jetcd.api.ResponseHeader;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.security.SecureRandom;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Holds a random ID that changes with every reconnect. Safe for use by several threads. */
+/**
+ * Holds a random ID that changes with every reconnect. Safe for use by several threads.
+ *
+ * <p>A gRPC proxy keeps the connection open during a restore, so the ID also changes if a response
+ * header shows one. A restore that repeats the cluster ID, the term and the revision stays hidden.
+ */
 final class ConnectionTracker {
+  /** Less than any restore takes. */
+  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final SecureRandom random = new SecureRandom();
 
   /** The channels that have stayed connected since they answered. */
   private final Set<ManagedChannel> connected = ConcurrentHashMap.newKeySet();
 
   private volatile int id = random.nextInt();
+
+  /** The latest linearizable response; null before the first one. */
+  private volatile Response latest;
+
+  private record Response(ResponseHeader header, long nanos) {}
 
   int id() {
     return id;
@@ -38,5 +55,23 @@ final class ConnectionTracker {
     if (connected.add(channel)) {
       channel.notifyWhenStateChanged(ConnectivityState.READY, () -> connected.remove(channel));
     }
+  }
+
+  /** Whether etcd may have been restored since its latest response. */
+  boolean isIdle() {
+    Response last = latest;
+    return last == null || System.nanoTime() - last.nanos() > IDLE_NANOS;
+  }
+
+  /** Makes a linearizable call, and compares its response with one that arrived before. */
+  <T> T track(Supplier<T> call, Function<T, ResponseHeader> headerOf) {
+    Response earlier = latest;
+    T response = call.get();
+    ResponseHeader header = headerOf.apply(response);
+    if (earlier != null && !Revisions.isContinuous(earlier.header(), header)) {
+      renew();
+    }
+    latest = new Response(header, System.nanoTime());
+    return response;
   }
 }

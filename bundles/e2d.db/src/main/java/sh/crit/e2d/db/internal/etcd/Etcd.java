@@ -54,6 +54,7 @@ public final class Etcd implements AutoCloseable {
   private final ChannelSelector channels;
   private final LearnedMembers learned;
   private final ConnectionTracker connection = new ConnectionTracker();
+  private final boolean proxied;
   private final Duration timeout;
   private final AtomicInteger current = new AtomicInteger();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -73,6 +74,7 @@ public final class Etcd implements AutoCloseable {
             .orElseGet(() -> new EtcdUser("", ""));
     this.channels = new ChannelSelector(config, user);
     this.learned = new LearnedMembers(this, channels, config.fixed());
+    this.proxied = config.fixed();
     this.timeout = config.timeout();
   }
 
@@ -110,7 +112,9 @@ public final class Etcd implements AutoCloseable {
 
   /** Reads a range. */
   public RangeResponse range(RangeRequest request) {
-    return read((channel, millis) -> kv(channel, millis).range(request));
+    return read(
+        (channel, millis) ->
+            connection.track(() -> kv(channel, millis).range(request), RangeResponse::getHeader));
   }
 
   /**
@@ -144,7 +148,7 @@ public final class Etcd implements AutoCloseable {
 
   /** Runs a transaction that may be applied any number of times. */
   public TxnResponse repeatable(TxnRequest request) {
-    return read((channel, millis) -> kv(channel, millis).txn(request));
+    return read((channel, millis) -> txn(channel, millis, request));
   }
 
   /** Does the same, and runs a precondition before each attempt. */
@@ -153,7 +157,7 @@ public final class Etcd implements AutoCloseable {
         (channel, millis) -> {
           connection.renewUnlessConnected(channel);
           precondition.run();
-          return kv(channel, millis).txn(request);
+          return txn(channel, millis, request);
         });
   }
 
@@ -166,7 +170,7 @@ public final class Etcd implements AutoCloseable {
   public TxnResponse once(TxnRequest request, Runnable precondition) throws OutcomeUnknown {
     Attempts attempts = new Attempts(timeout);
     while (true) {
-      if (!connection.isConnected(channel())) {
+      if (!connection.isConnected(channel()) || (proxied && connection.isIdle())) {
         // Unlike the write, a read can be repeated if etcd hangs on a login from before a restore.
         revision(request.getCompare(0).getKey());
       }
@@ -177,7 +181,7 @@ public final class Etcd implements AutoCloseable {
         continue;
       }
       try {
-        return user.call(channel, () -> kv(channel, attempts.millis()).txn(request));
+        return user.call(channel, () -> txn(channel, attempts.millis(), request));
       } catch (StatusRuntimeException e) {
         leave(channel);
         if (CallFailures.mayBeApplied(e)) {
@@ -190,6 +194,14 @@ public final class Etcd implements AutoCloseable {
         attempts.next(e);
       }
     }
+  }
+
+  private TxnResponse txn(ManagedChannel channel, long millis, TxnRequest request) {
+    Supplier<TxnResponse> call = () -> kv(channel, millis).txn(request);
+    // A member answers a transaction without operations from its own data, which may be stale.
+    return request.getSuccessCount() == 0
+        ? call.get()
+        : connection.track(call, TxnResponse::getHeader);
   }
 
   /** Grants a lease of this many seconds, or of more if etcd says so. */

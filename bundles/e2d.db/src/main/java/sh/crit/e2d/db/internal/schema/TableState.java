@@ -41,7 +41,7 @@ public record TableState(long revision, Set<String> building, List<String> secre
 
   /** Whether the same revision has another description, which only a restore can cause. */
   public boolean contradicts(TableState other) {
-    return revision == other.revision && !content().equals(other.content());
+    return revision == other.revision && !equals(other) && !content().equals(other.content());
   }
 
   private List<Object> content() {

@@ -9,8 +9,8 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.etcd.Etcd;
 import sh.crit.e2d.db.internal.etcd.Requests;
+import sh.crit.e2d.db.internal.etcd.Revisions;
 import sh.crit.e2d.db.internal.txn.KeyRange;
-import sh.crit.e2d.db.internal.txn.LastSeen;
 import sh.crit.e2d.db.internal.txn.OpenTable;
 
 /**
@@ -121,7 +121,7 @@ public final class TableFeed implements AutoCloseable {
     long now = answer.getHeader().getRevision();
     return answer.getSucceeded()
             && answer.getHeader().getClusterId() == of
-            && LastSeen.isContinuous(since, now)
+            && Revisions.isContinuous(since, now)
         ? Optional.of(now)
         : Optional.empty();
   }

@@ -1,0 +1,27 @@
+package sh.crit.e2d.db.internal.etcd;
+
+import io.etcd.jetcd.api.ResponseHeader;
+
+/** Recognizes a restore in the headers of etcd's responses. */
+public final class Revisions {
+  /** e2d raises the revision by a million for each second since the previous restore. */
+  private static final long RESTORE_JUMP = 10_000_000;
+
+  private Revisions() {}
+
+  /**
+   * Whether a revision can follow another without a restore. etcdutl and e2d recover can keep the
+   * cluster ID, so that only the jump reveals it. A table that was idle for so many real revisions
+   * is opened again without need.
+   */
+  public static boolean isContinuous(long earlier, long later) {
+    return later >= earlier && later - earlier < RESTORE_JUMP;
+  }
+
+  /** Whether one linearizable response can follow another without a restore. */
+  static boolean isContinuous(ResponseHeader earlier, ResponseHeader later) {
+    return later.getClusterId() == earlier.getClusterId()
+        && later.getRaftTerm() >= earlier.getRaftTerm()
+        && isContinuous(earlier.getRevision(), later.getRevision());
+  }
+}
