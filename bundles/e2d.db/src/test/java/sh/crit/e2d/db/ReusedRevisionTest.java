@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.db.E2dbException.Reason;
+import sh.crit.e2d.db.codec.DocumentCodec;
 import sh.crit.e2d.db.testing.EtcdBackup;
 import sh.crit.e2d.db.testing.SharedEtcd;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
@@ -43,6 +45,15 @@ class ReusedRevisionTest {
 
   @Table(value = "score", version = 2)
   record Labelled(@Id int id, @Index int rank, int points, @Index String label) {}
+
+  @Table("note")
+  record Note(@Id int id, String title, String text) {}
+
+  @Table("note")
+  record ByTitle(@Id int id, @Index String title, String text) {}
+
+  @Table("note")
+  record ByText(@Id int id, String title, @Index String text) {}
 
   @TempDir private Path dir;
   private RealEtcd etcd;
@@ -165,6 +176,59 @@ class ReusedRevisionTest {
     assertEquals(
         Reason.BAD_CURSOR,
         assertThrows(E2dbException.class, () -> kept.page(ROWS, token)).reason());
+  }
+
+  @Test
+  void aWriterUsesTheDescriptionThatNowHasTheRevision() {
+    E2dbTable<Note> notes = db.table(Note.class);
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    db.table(ByTitle.class);
+    long described = revision();
+    assertEquals(0, notes.count());
+
+    backup.restore();
+
+    try (E2db other = connect()) {
+      E2dbTable<ByText> byText = other.table(ByText.class);
+      assertEquals(described, revision());
+      notes.insert(new Note(1, "title", "text"));
+      assertEquals(1, byText.find(ByText::text, "text").size());
+    }
+  }
+
+  @Test
+  void reindexRepeatsTheStepsThatWereLost() {
+    etcd.etcdctl("del", "--prefix", "/e2db/default/data/score/index/");
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    DocumentCodec codec =
+        new InterruptingCodec(new AtomicInteger(ROWS / 2), () -> restoreAndCatchUp(backup));
+
+    try (E2db other = E2db.connect(E2dbConfig.of(etcd.clientUrl).withCodec(codec))) {
+      assertTrue(other.reindex(other.table(Score.class)) > ROWS);
+    }
+
+    assertEquals(0, db.reindex(scores));
+  }
+
+  /** Runs an event after it has decoded a number of rows. */
+  private record InterruptingCodec(AtomicInteger rows, Runnable event) implements DocumentCodec {
+    @Override
+    public String name() {
+      return DocumentCodec.json().name();
+    }
+
+    @Override
+    public byte[] encode(Map<String, Object> document) {
+      return DocumentCodec.json().encode(document);
+    }
+
+    @Override
+    public Map<String, Object> decode(byte[] bytes) {
+      if (rows.decrementAndGet() == 0) {
+        event.run();
+      }
+      return DocumentCodec.json().decode(bytes);
+    }
   }
 
   @Test
