@@ -50,7 +50,7 @@ public interface E2db extends AutoCloseable {
    * Waits until the rows and indexes of a table match its model, if it is migrated in the
    * {@linkplain TableOptions#inBackground background}.
    *
-   * @return false if it takes longer
+   * @return false if it takes longer, or if etcd is unavailable
    * @throws E2dbException if the migration failed, for example NOT_UNIQUE if two rows have the same
    *     value of a new unique field; change one of them and open the table again. Exceptions of a
    *     migration function are thrown unchanged, and have the row as suppressed exception
@@ -130,7 +130,8 @@ public interface E2db extends AutoCloseable {
    * Deletes a table with its rows, in steps.
    *
    * @return whether there was one
-   * @throws E2dbException BAD_QUERY inside of a transaction
+   * @throws E2dbException BAD_QUERY inside of a transaction; CONFLICT if a restore brought the
+   *     table back
    */
   boolean drop(String table);
 

@@ -333,6 +333,16 @@ class RestoreTest {
     }
   }
 
+  @Test
+  void aStalledConnectionToAProxyIsReplaced() throws Exception {
+    try (HoldingProxy proxy = new HoldingProxy(etcd.clientUrl);
+        E2db distant = E2db.connect(E2dbConfig.of(proxy.url()).withFixedEndpoints())) {
+      long revision = distant.revision();
+      proxy.stall();
+      assertEquals(revision, distant.revision());
+    }
+  }
+
   private void advanceTerm() {
     etcd.kill();
     etcd.foundAlone().awaitServing();

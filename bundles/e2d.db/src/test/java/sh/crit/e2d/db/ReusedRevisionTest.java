@@ -196,6 +196,25 @@ class ReusedRevisionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void awaitMigrationWaitsForABuildThatWasLost(boolean asE2d) {
+    db.table(Note.class).insert(new Note(1, "title", "text"));
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    E2dbTable<ByTitle> table = db.table(ByTitle.class, TableOptions.none().inBackground());
+    assertTrue(db.awaitMigration(table, Duration.ofSeconds(60)));
+    List<TableInfo> migrated = db.tables();
+
+    if (asE2d) {
+      backup.restoreAsE2d();
+    } else {
+      restoreAndCatchUp(backup);
+    }
+
+    assertTrue(db.awaitMigration(table, Duration.ofSeconds(60)));
+    assertEquals(migrated, db.tables());
+  }
+
   @Test
   void reindexRepeatsTheStepsThatWereLost() {
     etcd.etcdctl("del", "--prefix", "/e2db/default/data/score/index/");

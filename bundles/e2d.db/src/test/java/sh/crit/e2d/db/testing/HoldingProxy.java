@@ -18,6 +18,7 @@ public final class HoldingProxy implements AutoCloseable {
   private final ServerSocket server;
   private final URI target;
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private volatile List<Socket> stalled = List.of();
   private volatile boolean losing;
   private volatile boolean cut;
   private volatile CountDownLatch held = new CountDownLatch(0);
@@ -37,6 +38,11 @@ public final class HoldingProxy implements AutoCloseable {
   /** Drops all answers from now on. */
   public void loseAnswers() {
     losing = true;
+  }
+
+  /** Drops the answers on the connections that are open now. */
+  public void stall() {
+    stalled = List.copyOf(sockets);
   }
 
   /** Holds all requests from now on, and drops the answers. */
@@ -73,7 +79,7 @@ public final class HoldingProxy implements AutoCloseable {
       sockets.add(client);
       sockets.add(member);
       run(() -> requests(client.getInputStream(), member.getOutputStream()), client, member);
-      run(() -> answers(member.getInputStream(), client.getOutputStream()), client, member);
+      run(() -> answers(member, client.getOutputStream()), client, member);
     }
   }
 
@@ -92,10 +98,11 @@ public final class HoldingProxy implements AutoCloseable {
     }
   }
 
-  private void answers(InputStream from, OutputStream to) throws IOException {
+  private void answers(Socket member, OutputStream to) throws IOException {
+    InputStream from = member.getInputStream();
     byte[] buffer = new byte[8192];
     for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
-      if (!losing) {
+      if (!losing && !stalled.contains(member)) {
         to.write(buffer, 0, read);
         to.flush();
       }

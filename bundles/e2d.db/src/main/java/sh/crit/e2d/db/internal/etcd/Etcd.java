@@ -12,6 +12,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -264,8 +265,18 @@ public final class Etcd implements AutoCloseable {
         throwIfFinal(e);
         // A proxy can keep the connection open while etcd is down.
         connection.renew();
+        reconnectIfStalled(channel, e);
         attempts.next(e);
       }
+    }
+  }
+
+  /** A load balancer can send a new connection to a member that responds. */
+  private void reconnectIfStalled(ManagedChannel channel, StatusRuntimeException failure) {
+    if (proxied
+        && failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
+        && channel.getState(false) == ConnectivityState.READY) {
+      channel.enterIdle();
     }
   }
 

@@ -18,7 +18,10 @@ public final class Revisions {
     return later >= earlier && later - earlier < RESTORE_JUMP;
   }
 
-  /** Whether one linearizable response can follow another without a restore. */
+  /**
+   * Whether two linearizable responses show no sign of a restore. A member that has just caught up
+   * can also report an older term, which only causes a needless check.
+   */
   static boolean isContinuous(ResponseHeader earlier, ResponseHeader later) {
     return later.getClusterId() == earlier.getClusterId()
         && later.getRaftTerm() >= earlier.getRaftTerm()

@@ -105,17 +105,39 @@ public final class BackgroundMaintenance {
   }
 
   /**
-   * Waits for the end of the work on a table.
+   * Waits until etcd confirms that a table needs no work. A restore can take finished work back.
    *
    * @return false if it does not end in time
    * @throws RuntimeException the failure of the work
    */
   public boolean await(OpenTable table, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.awaitMigration");
-    Work work = works.get(table.description());
-    if (work == null) {
-      return true;
+    do {
+      Work work = works.get(table.description());
+      if (work != null && !awaitEnd(table, work, end)) {
+        return false;
+      }
+      if (etcd.answers(table.description())) {
+        if (table.dropped() || maintenance.isFinished(table)) {
+          return true;
+        }
+        repeatUnlessFailed(table);
+      }
+    } while (end - System.nanoTime() > 0);
+    return false;
+  }
+
+  private void repeatUnlessFailed(OpenTable table) {
+    Work last = works.get(table.description());
+    Throwable failure =
+        last == null ? null : last.end().handle((none, thrown) -> thrown).getNow(null);
+    if (failure != null) {
+      throw (RuntimeException) failure;
     }
+    begin(table);
+  }
+
+  private static boolean awaitEnd(OpenTable table, Work work, long end) {
     try {
       work.end().get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
       return true;
@@ -123,10 +145,7 @@ public final class BackgroundMaintenance {
       return false;
     } catch (ExecutionException e) {
       // Another process may have completed it meanwhile.
-      if (maintenance.isFinished(table)) {
-        return true;
-      }
-      throw (RuntimeException) e.getCause();
+      return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new E2dbException(

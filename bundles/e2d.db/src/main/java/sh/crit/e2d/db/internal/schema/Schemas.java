@@ -81,16 +81,25 @@ public final class Schemas {
   /**
    * Deletes a description unless it has changed meanwhile. The key of removals remains as a
    * tombstone, which tells a dropped table from one that a restore took back.
+   *
+   * @throws E2dbException CONFLICT if the same table still exists
    */
   void remove(String table, long since, Runnable precondition) {
     ByteString key = layout.table(table);
-    etcd.repeatable(
-        TxnRequest.newBuilder()
-            .addCompare(Requests.changedAt(key, since))
-            .addSuccess(Requests.delete(key))
-            .addSuccess(Requests.put(layout.removals(table), ByteString.EMPTY))
-            .build(),
-        precondition);
+    TxnResponse response =
+        etcd.repeatable(
+            TxnRequest.newBuilder()
+                .addCompare(Requests.changedAt(key, since))
+                .addSuccess(Requests.delete(key))
+                .addSuccess(Requests.put(layout.removals(table), ByteString.EMPTY))
+                .addFailure(Requests.getKeyOnly(key))
+                .build(),
+            precondition);
+    List<KeyValue> remaining = response.getResponses(0).getResponseRange().getKvsList();
+    if (remaining.stream().anyMatch(found -> found.getCreateRevision() < since)) {
+      throw new E2dbException(
+          Reason.CONFLICT, table, "was restored during the drop; drop it again to delete it");
+    }
   }
 
   /** Returns the revision at which a missing table was dropped; 0 if it has no tombstone. */
@@ -152,7 +161,7 @@ public final class Schemas {
     while (true) {
       Optional<Stored> found = read(model.name());
       if (found.isPresent() && found.get().description().dropped()) {
-        throw gone(model.name(), "is being dropped; drop it again to complete that");
+        throw differs(wanted, "is being dropped; call E2db.drop to finish, then open it again");
       }
       found.ifPresent(stored -> mustKnowSecrets(codec, stored.description()));
       Description next =

@@ -62,9 +62,7 @@ public final class TableMaintenance {
   /** Continues from the stored progress; returns true if there was nothing to do. */
   private boolean migrateOnce(OpenTable table, MaintenancePass pass) {
     String name = table.model().name();
-    if (!table.dropped()) {
-      transactions.refresh(table);
-    }
+    refresh(table);
     LastSeen since = table.seen();
     // With another model, indexes could be missing here and be recorded as complete.
     Schemas.Stored at = announce(table);
@@ -89,6 +87,13 @@ public final class TableMaintenance {
     return false;
   }
 
+  /** Notices a restore, but does not create a dropped table again. */
+  private void refresh(OpenTable table) {
+    if (!table.dropped()) {
+      transactions.refresh(table);
+    }
+  }
+
   /** Reads the description, and makes sure that the next duplicate changes it. */
   private Schemas.Stored announce(OpenTable table) {
     Optional<Schemas.Stored> announced = Optional.empty();
@@ -108,6 +113,7 @@ public final class TableMaintenance {
    * @throws E2dbException SCHEMA_DIFFERS if the table's model has changed meanwhile
    */
   boolean isFinished(OpenTable table) {
+    refresh(table);
     return !schemas.check(table.model(), table.codec()).description().unfinished(table.model());
   }
 

@@ -1,6 +1,7 @@
 package sh.crit.e2d.db.internal.schema;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import sh.crit.e2d.db.E2db;
 import sh.crit.e2d.db.E2dbConfig;
+import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Index;
@@ -92,6 +94,22 @@ class TableMaintenanceTest {
       E2dbTable<Newer.Thing> newer = db.table(Newer.Thing.class);
       assertEquals(1, newer.find(Newer.Thing::name, "one").size());
       assertEquals(0, db.reindex(newer));
+    }
+  }
+
+  @Test
+  void aDropFailsIfItsTableIsBackButNotIfAnotherWasCreated(E2dbConfig config) {
+    try (Etcd etcd = new Etcd(config)) {
+      Layout layout = Layout.lasting(config.namespace());
+      Schemas schemas = new Schemas(etcd, layout);
+      long created = open(schemas, layout, config, Older.Thing.class).state().revision();
+
+      schemas.remove("things", created - 1, () -> {});
+      E2dbException failure =
+          assertThrows(E2dbException.class, () -> schemas.remove("things", created + 1, () -> {}));
+
+      assertEquals(E2dbException.Reason.CONFLICT, failure.reason());
+      assertTrue(schemas.read("things").isPresent());
     }
   }
 }
