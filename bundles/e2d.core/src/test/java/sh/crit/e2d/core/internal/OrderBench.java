@@ -136,7 +136,8 @@ public final class OrderBench {
             new FileOwnerMemory(new NodeFiles(Path.of("/nonexistent"))),
             "",
             "",
-            ""));
+            "",
+            () -> 0));
   }
 
   /** A peer that was last heard this long ago. */

@@ -56,7 +56,8 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
         this,
         "",
         "m" + machine.node(),
-        machine.boot());
+        machine.boot(),
+        sim.store()::loadedClasses);
   }
 
   @Override

@@ -44,6 +44,8 @@ final class SimStore {
   private boolean failed;
   private long bundleDelay;
   private long listingTime;
+  private boolean loading;
+  private long loadedClasses;
   private boolean asksOwner;
   private final Set<Integer> heldBack = new HashSet<>();
   private final Set<Integer> writers = new HashSet<>();
@@ -301,6 +303,15 @@ final class SimStore {
 
   void bundleDelay(long nanos) {
     bundleDelay = nanos;
+  }
+
+  /** A count that grows with each call while the appliances load the store's client. */
+  long loadedClasses() {
+    return loading ? ++loadedClasses : loadedClasses;
+  }
+
+  void loading(boolean value) {
+    loading = value;
   }
 
   /** How many nanoseconds the first listing of an appliance takes. */

@@ -119,16 +119,26 @@ public final class TwoSites {
     }
   }
 
-  /** A site is replaced, and returns on machines that need a minute to start their bundles. */
-  public void returnSlowly() {
+  /**
+   * A site is replaced, and returns on slow machines.
+   *
+   * @param bundleSeconds the time until the bundles have started
+   * @param clientSeconds the time until the store's client is loaded
+   */
+  public void returnSlowly(int bundleSeconds, int clientSeconds) {
     sim.writeLater();
     sites.get(0).switchOn();
     await(sim.store()::holds, "the first cluster makes no backup");
     sites.get(0).switchOff();
     sites.get(1).switchOn();
     await(sites.get(1)::serves, "the lost site is not restored");
-    sim.store().bundleDelay(60 * SECOND);
+    sim.store().bundleDelay(bundleSeconds * SECOND);
+    sim.store().loading(true);
+    sites.get(0).link(false);
     sites.get(0).switchOn();
+    pass(clientSeconds);
+    sim.store().loading(false);
+    sites.get(0).link(true);
     await(sites.get(0)::waitsForOrder, "the former site does not name its successor");
   }
 

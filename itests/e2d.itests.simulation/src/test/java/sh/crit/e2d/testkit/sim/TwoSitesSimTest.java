@@ -84,7 +84,19 @@ class TwoSitesSimTest {
 
   @Test
   void aSlowStartIsNotTakenForASilentStore() {
-    assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).returnSlowly());
+    assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).returnSlowly(60, 0));
+  }
+
+  @Test
+  void loadingTheClientDoesNotCountAgainstTheStore() {
+    assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).returnSlowly(1, 180));
+  }
+
+  @Test
+  void aNodeThatKeepsLoadingClassesStartsEventually() {
+    Violation started =
+        assertThrows(Violation.class, () -> new TwoSites(10, Variant.REAL).returnSlowly(1, 660));
+    assertTrue(started.getMessage().contains("two clusters"), started.getMessage());
   }
 
   @Test

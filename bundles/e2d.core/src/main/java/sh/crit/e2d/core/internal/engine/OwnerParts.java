@@ -1,8 +1,10 @@
 package sh.crit.e2d.core.internal.engine;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.spi.owner.StoreOwnership;
@@ -14,13 +16,15 @@ import sh.crit.e2d.spi.owner.StoreOwnership;
  * @param site tells networks apart that have the same addresses; may be empty
  * @param fingerprint of this machine, where there is no site; may be empty
  * @param boot identifies the running kernel; may be empty
+ * @param loadedClasses counts the classes that this process has loaded
  */
 public record OwnerParts(
     Supplier<Optional<StoreOwnership>> service,
     OwnerMemory memory,
     String site,
     String fingerprint,
-    String boot) {
+    String boot,
+    LongSupplier loadedClasses) {
   private static final Path KUBERNETES =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
 
@@ -33,7 +37,8 @@ public record OwnerParts(
         memory,
         site,
         site.isEmpty() ? MachineId.fingerprint() : "",
-        MachineId.read(Path.of("/proc/sys/kernel/random/boot_id"), ""));
+        MachineId.read(Path.of("/proc/sys/kernel/random/boot_id"), ""),
+        () -> ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
   }
 
   /** The address of a peer URL in the owner's record. */

@@ -33,6 +33,9 @@ final class OwnerTurns {
   /** A start waits this long for the backup bundles, which start slowly when a whole site boots. */
   private static final Duration UNASKED = Duration.ofMinutes(2);
 
+  /** The timeouts above are paused for at most this long while the node loads its own code. */
+  private static final Duration LOADING = Duration.ofMinutes(10);
+
   private final OwnerParts parts;
   private final Scheduler scheduler;
   private final FactPoller<StoreStanding> turns;
@@ -43,6 +46,9 @@ final class OwnerTurns {
   private Optional<Claimant> claimant = Optional.empty();
   private List<Member> membersAtRest = List.of();
   private boolean begun;
+  private long loadedClasses;
+  private long countedNanos;
+  private long pausedNanos;
 
   OwnerTurns(OwnerParts parts, Scheduler scheduler, Runnable onNews) {
     this.parts = parts;
@@ -54,6 +60,8 @@ final class OwnerTurns {
   /** Drops all answers, because the store or the data is another one now. */
   void forget() {
     answeredNanos = scheduler.nanos();
+    countedNanos = answeredNanos;
+    pausedNanos = 0;
     last = pending();
     turns.reset(last);
     takenNanos = OptionalLong.empty();
@@ -68,6 +76,7 @@ final class OwnerTurns {
 
   /** Returns the verdict of a turn that has ended since the last call. */
   Optional<StoreStanding> takeAnswer() {
+    pauseWhileLoading();
     Fact<StoreStanding> fact = turns.fact();
     if (fact.value().isEmpty()) {
       failingSince =
@@ -88,6 +97,27 @@ final class OwnerTurns {
       last = asked ? new Fact.Known<>(standing.afterAsking(), SOURCE, fact.atNanos()) : fact;
     }
     return last.value();
+  }
+
+  /**
+   * Time in which this node loads classes does not count against the store. Under a CPU limit,
+   * loading the store's client takes minutes, and a timeout would start a replaced cluster.
+   */
+  private void pauseWhileLoading() {
+    long now = scheduler.nanos();
+    long elapsed = now - countedNanos;
+    countedNanos = now;
+    if (!last.isPending()) {
+      return;
+    }
+    long classes = parts.loadedClasses().getAsLong();
+    if (classes != loadedClasses) {
+      loadedClasses = classes;
+      long pause = Math.min(elapsed, LOADING.toNanos() - pausedNanos);
+      pausedNanos += pause;
+      answeredNanos += pause;
+      failingSince = failingSince.stream().map(since -> since + pause).findFirst();
+    }
   }
 
   /** The last verdict, however old it is. */
