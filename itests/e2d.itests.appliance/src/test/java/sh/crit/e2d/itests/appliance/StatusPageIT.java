@@ -46,6 +46,9 @@ class StatusPageIT {
   private ThreeNodes cluster;
   private Chromium browser;
 
+  /** Each node records the states that it sees, so the killed leader has no such event. */
+  private Node witness;
+
   @BeforeAll
   void form(@TempDir Path dir) throws IOException {
     assumeTrue(Chromium.isInstalled(), Chromium.MISSING);
@@ -132,7 +135,8 @@ class StatusPageIT {
   @Test
   @Order(2)
   void aKilledLeaderIsTheFirstNewsAndIsSentOnce() {
-    browser.driver.get(address(follower(), "url"));
+    witness = follower();
+    browser.driver.get(address(witness, "url"));
     Node leader = leader();
     String name = ThreeNodes.name(leader);
     awaitResolution();
@@ -173,20 +177,19 @@ class StatusPageIT {
   @Test
   @Order(3)
   void thePastSurvivesARestartOfTheAppliance() {
-    Node third = cluster.all().get(2);
-    browser.driver.get(address(third, "url"));
+    browser.driver.get(address(witness, "url"));
     browser.awaitText("#sentence", "Healthy");
 
-    Node.kill9(third.appliance().orElseThrow());
+    Node.kill9(witness.appliance().orElseThrow());
     browser.awaitText("#offline", "does not answer");
-    third.run();
+    witness.run();
     await().atMost(Node.PATIENCE).until(() -> browser.text("#offline").isEmpty());
 
     browser.driver.navigate().refresh();
     browser.awaitText("#events", "is unreachable");
     browser.element("#kind option[value=order]").click();
     browser.awaitText("#events", "pause → done");
-    assertTrue(third.ask("test-alert").orFail().contains("alerts.webhook"));
+    assertTrue(witness.ask("test-alert").orFail().contains("alerts.webhook"));
     assertTrue(alerts.stream().anyMatch(alert -> alert.get("topic").getAsString().equals("test")));
   }
 }
