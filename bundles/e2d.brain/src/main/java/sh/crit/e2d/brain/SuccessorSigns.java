@@ -10,10 +10,11 @@ import sh.crit.e2d.api.model.StoreStanding;
  *
  * @param addresses of those that discovery names and whose node was never heard
  * @param store whose the backup store is
- * @param sinceNanos when the node began to look, which is when a majority of the members was there
+ * @param sinceNanos when the node began to look, which is when a majority of the members was there,
+ *     plus the time in which loading its own code kept it from looking
  * @param outranked the clusters beside whose nodes this one has served as the store's owner
  * @param startedFirst whether the launcher has started etcd before any of this was known, and etcd
- *     has served for a few seconds at most
+ *     has served only while the node loaded, and for a few seconds more
  */
 public record SuccessorSigns(
     Map<HostPort, Occupant> addresses,
@@ -57,6 +58,8 @@ public record SuccessorSigns(
     NOTHING,
     /** The port for etcd's peers reacts. */
     ETCD,
+    /** Only the port for gossip accepts connections. */
+    NODE,
     UNKNOWN
   }
 

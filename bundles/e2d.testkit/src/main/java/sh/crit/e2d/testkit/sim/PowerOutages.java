@@ -12,13 +12,7 @@ record PowerOutages(Simulation sim, Site site, Site other) {
   private static final long SECOND = 1_000_000_000L;
 
   TwoSites.End play() {
-    await(
-        400,
-        () -> site.owns() && site.machines().stream().allMatch(this::isPrepared),
-        "the nodes save no bookmark");
-    sim.invariants().consent().fork();
-    site.switchOff();
-    pass(30);
+    losePower();
     switch (sim.world().below(site.machines().size() == 1 ? 3 : 5)) {
       case 0, 1 -> raceRestore();
       case 2 -> meetUnrecordedSuccessor();
@@ -26,6 +20,16 @@ record PowerOutages(Simulation sim, Site site, Site other) {
       default -> loseTwoDisks();
     }
     return TwoSites.End.RESUMED;
+  }
+
+  private void losePower() {
+    await(
+        400,
+        () -> site.owns() && site.machines().stream().allMatch(this::isPrepared),
+        "the nodes save no bookmark");
+    sim.invariants().consent().fork();
+    site.switchOff();
+    pass(30);
   }
 
   private boolean isPrepared(Machine machine) {
@@ -61,8 +65,31 @@ record PowerOutages(Simulation sim, Site site, Site other) {
     return winner.owns() && !loser.runs() && loser.waitsForOrder();
   }
 
-  /** The successor has another store, so only discovery leads to it. */
   private void meetUnrecordedSuccessor() {
+    restoreUnrecorded();
+    site.switchOn();
+    requireOnlySuccessor();
+  }
+
+  /** Meets an unrecorded successor on machines that need a minute to load discovery's client. */
+  void loadDiscoverySlowly(boolean etcdFirst) {
+    losePower();
+    restoreUnrecorded();
+    if (!etcdFirst) {
+      site.machines().forEach(machine -> machine.diskContent().permit(Optional.empty()));
+    }
+    sim.store().loading(true);
+    sim.failDiscovery(true);
+    site.switchOn();
+    pass(60);
+    sim.invariants().require(23, site.runs() == etcdFirst, "etcd runs: %s", site.runs());
+    sim.store().loading(false);
+    sim.failDiscovery(false);
+    requireOnlySuccessor();
+  }
+
+  /** The successor has another store, so only discovery leads to it. */
+  private void restoreUnrecorded() {
     Runnable undo = sim.store().checkpoint();
     other.switchOn();
     await(400, other::owns, "the lost site is not restored");
@@ -73,7 +100,9 @@ record PowerOutages(Simulation sim, Site site, Site other) {
     for (SimNetwork.Channel channel : SimNetwork.Channel.values()) {
       sim.network().split(channel, new int[sim.network().nodes()]);
     }
-    site.switchOn();
+  }
+
+  private void requireOnlySuccessor() {
     // After its start, a node waits up to 30 s for the backup of the replaced data.
     pass(40);
     for (int i = 0; i < 60; i++) {

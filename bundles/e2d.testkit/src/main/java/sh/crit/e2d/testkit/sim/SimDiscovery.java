@@ -48,6 +48,6 @@ record SimDiscovery(Simulation sim, int node) implements Discovery {
     if (machine.host().server().isPresent() && !sim.variant().has(Variant.Flaw.OVERLOOKS_ETCDS)) {
       return Occupant.ETCD;
     }
-    return machine.applianceRuns() ? Occupant.UNKNOWN : Occupant.NOTHING;
+    return machine.applianceRuns() ? Occupant.NODE : Occupant.NOTHING;
   }
 }

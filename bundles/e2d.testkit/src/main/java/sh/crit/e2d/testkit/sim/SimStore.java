@@ -305,7 +305,7 @@ final class SimStore {
     bundleDelay = nanos;
   }
 
-  /** A count that grows with each call while the appliances load the store's client. */
+  /** A count that grows with each call while the appliances load a cloud's client. */
   long loadedClasses() {
     return loading ? ++loadedClasses : loadedClasses;
   }

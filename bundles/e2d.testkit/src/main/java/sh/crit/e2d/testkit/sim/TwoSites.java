@@ -142,6 +142,14 @@ public final class TwoSites {
     await(sites.get(0)::waitsForOrder, "the former site does not name its successor");
   }
 
+  /** See {@link PowerOutages#loadDiscoverySlowly}. */
+  public void loadDiscoverySlowly(boolean etcdFirst) {
+    sim.writeLater();
+    sites.get(0).switchOn();
+    await(sim.store()::holds, "the first cluster makes no backup");
+    new PowerOutages(sim, sites.get(0), sites.get(1)).loadDiscoverySlowly(etcdFirst);
+  }
+
   /**
    * A site boots without its uplink, before or after its replacement, and sets its clocks when that
    * is back. Until then a shared directory is an empty mount point.

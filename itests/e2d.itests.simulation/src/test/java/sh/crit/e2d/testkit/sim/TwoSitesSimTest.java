@@ -93,6 +93,16 @@ class TwoSitesSimTest {
   }
 
   @Test
+  void loadingTheClientDoesNotCountAgainstDiscovery() {
+    assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).loadDiscoverySlowly(false));
+  }
+
+  @Test
+  void anEarlyStartIsUndoneAlthoughDiscoveryLoadsSlowly() {
+    assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).loadDiscoverySlowly(true));
+  }
+
+  @Test
   void aNodeThatKeepsLoadingClassesStartsEventually() {
     Violation started =
         assertThrows(Violation.class, () -> new TwoSites(10, Variant.REAL).returnSlowly(1, 660));

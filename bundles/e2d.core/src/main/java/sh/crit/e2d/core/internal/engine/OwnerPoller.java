@@ -35,6 +35,7 @@ final class OwnerPoller {
   private final Scheduler scheduler;
   private final Runnable onNews;
   private final OwnerTurns turns;
+  private final LoadingPause loading;
   private OwnerKnowledge known = OwnerKnowledge.of(Content.NONE);
   private boolean startedFirst;
 
@@ -65,6 +66,7 @@ final class OwnerPoller {
     this.scheduler = parts.scheduler();
     this.onNews = onNews;
     this.turns = new OwnerTurns(this.parts, scheduler, onNews);
+    this.loading = new LoadingPause(scheduler, this.parts.loadedClasses());
     forget();
   }
 
@@ -204,6 +206,10 @@ final class OwnerPoller {
             || nodes.present().anyMatch(node -> node.status() == NodeStatus.RESTORING))) {
       listeningSince = OptionalLong.of(at.atNanos());
       saveDue |= awaitsQuorum;
+      loading.restart();
+    } else if (listeningSince.isPresent()) {
+      long pause = loading.take(!SuccessorPoller.hasHeardAll(at.seen()));
+      listeningSince = OptionalLong.of(listeningSince.getAsLong() + pause);
     }
     if (!etcd.adopted() || hasListened(at)) {
       startedFirst = false;

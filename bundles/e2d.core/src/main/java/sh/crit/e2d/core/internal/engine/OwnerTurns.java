@@ -33,12 +33,10 @@ final class OwnerTurns {
   /** A start waits this long for the backup bundles, which start slowly when a whole site boots. */
   private static final Duration UNASKED = Duration.ofMinutes(2);
 
-  /** The timeouts above are paused for at most this long while the node loads its own code. */
-  private static final Duration LOADING = Duration.ofMinutes(10);
-
   private final OwnerParts parts;
   private final Scheduler scheduler;
   private final FactPoller<StoreStanding> turns;
+  private final LoadingPause loading;
   private Fact<StoreStanding> last;
   private OptionalLong takenNanos = OptionalLong.empty();
   private long answeredNanos;
@@ -46,22 +44,19 @@ final class OwnerTurns {
   private Optional<Claimant> claimant = Optional.empty();
   private List<Member> membersAtRest = List.of();
   private boolean begun;
-  private long loadedClasses;
-  private long countedNanos;
-  private long pausedNanos;
 
   OwnerTurns(OwnerParts parts, Scheduler scheduler, Runnable onNews) {
     this.parts = parts;
     this.scheduler = scheduler;
     this.turns = new FactPoller<StoreStanding>(scheduler, SOURCE, onNews).lasting();
+    this.loading = new LoadingPause(scheduler, parts.loadedClasses());
     forget();
   }
 
   /** Drops all answers, because the store or the data is another one now. */
   void forget() {
     answeredNanos = scheduler.nanos();
-    countedNanos = answeredNanos;
-    pausedNanos = 0;
+    loading.restart();
     last = pending();
     turns.reset(last);
     takenNanos = OptionalLong.empty();
@@ -99,25 +94,10 @@ final class OwnerTurns {
     return last.value();
   }
 
-  /**
-   * Time in which this node loads classes does not count against the store. Under a CPU limit,
-   * loading the store's client takes minutes, and a timeout would start a replaced cluster.
-   */
   private void pauseWhileLoading() {
-    long now = scheduler.nanos();
-    long elapsed = now - countedNanos;
-    countedNanos = now;
-    if (!last.isPending()) {
-      return;
-    }
-    long classes = parts.loadedClasses().getAsLong();
-    if (classes != loadedClasses) {
-      loadedClasses = classes;
-      long pause = Math.min(elapsed, LOADING.toNanos() - pausedNanos);
-      pausedNanos += pause;
-      answeredNanos += pause;
-      failingSince = failingSince.stream().map(since -> since + pause).findFirst();
-    }
+    long pause = loading.take(last.isPending());
+    answeredNanos += pause;
+    failingSince.ifPresent(since -> failingSince = OptionalLong.of(since + pause));
   }
 
   /** The last verdict, however old it is. */

@@ -26,6 +26,7 @@ final class SuccessorPoller {
 
   private final EngineParts parts;
   private final Runnable onNews;
+  private final LoadingPause loading;
   private final Map<HostPort, FactPoller<Occupant>> addresses = new LinkedHashMap<>();
 
   /** Whether discovery has answered. The nodes that it names get their time from then on. */
@@ -36,12 +37,17 @@ final class SuccessorPoller {
   SuccessorPoller(EngineParts parts, Runnable onNews) {
     this.parts = parts;
     this.onNews = onNews;
+    this.loading = new LoadingPause(parts.scheduler(), parts.owner().loadedClasses());
   }
 
   SuccessorSigns signs(Fact<StoreStanding> store, Set<Long> outranked, boolean startedFirst) {
     Map<HostPort, Occupant> found = new HashMap<>();
     addresses.forEach(
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
+    // Loading can delay discovery, a probe and gossip. It does not make a probe time out.
+    boolean pending =
+        !answered || found.size() < addresses.size() || found.containsValue(Occupant.NODE);
+    since.ifPresent(began -> since = OptionalLong.of(began + loading.take(pending)));
     return new SuccessorSigns(
         found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
   }
@@ -57,6 +63,7 @@ final class SuccessorPoller {
     List<HostPort> unheard = unheard(at.seen());
     if (since.isEmpty() || (!answered && at.seen().peers().discovered().value().isPresent())) {
       since = OptionalLong.of(parts.scheduler().nanos());
+      loading.restart();
     }
     answered |= at.seen().peers().discovered().value().isPresent();
     addresses.keySet().retainAll(unheard);
@@ -72,6 +79,11 @@ final class SuccessorPoller {
   private void forget() {
     since = OptionalLong.empty();
     addresses.clear();
+  }
+
+  /** Whether discovery has answered, and all the nodes that it names have been heard. */
+  static boolean hasHeardAll(Observation seen) {
+    return seen.peers().discovered().value().isPresent() && unheard(seen).isEmpty();
   }
 
   private static List<HostPort> unheard(Observation seen) {

@@ -42,6 +42,11 @@ record ProviderBackoff(E2dException failure, int failures, long untilNanos, long
         failure == null ? nowNanos : sinceNanos);
   }
 
+  /** The same failures, with a pause that ends at this time. */
+  ProviderBackoff until(long nanos) {
+    return new ProviderBackoff(failure, failures, nanos, sinceNanos);
+  }
+
   /**
    * How long the provider has been failing, if a second attempt has failed too; otherwise empty.
    */

@@ -167,17 +167,13 @@ final class ProviderDiscovery implements Discovery {
   @Override
   public List<HostPort> ask() throws E2dException {
     ProviderState before = current.get();
-    before.backoff().check(nanos.getAsLong());
+    long began = nanos.getAsLong();
+    before.backoff().check(began);
     List<HostPort> resolved;
     try {
       resolved = resolved(discover(before.selection()));
     } catch (E2dException e) {
-      // A missing provider needs no pause.
-      ProviderBackoff after =
-          e.code() == ErrorCode.NOT_FOUND && providers.newest(before.selection().type()).isEmpty()
-              ? ProviderBackoff.none()
-              : before.backoff().after(e, nanos.getAsLong(), chance.getAsDouble());
-      current.compareAndSet(before, before.with(after));
+      current.compareAndSet(before, before.with(backoff(before, e, began)));
       throw e;
     }
     current.compareAndSet(before, before.having(resolved));
@@ -191,6 +187,21 @@ final class ProviderDiscovery implements Discovery {
     return resolved;
   }
 
+  /**
+   * A missing provider needs no pause. Neither does one that fails slowly before its first answer:
+   * it may still be loading, and a pause would use up the time that a start waits for discovery.
+   */
+  private ProviderBackoff backoff(ProviderState before, E2dException failure, long beganNanos) {
+    if (failure.code() == ErrorCode.NOT_FOUND
+        && providers.newest(before.selection().type()).isEmpty()) {
+      return ProviderBackoff.none();
+    }
+    long now = nanos.getAsLong();
+    ProviderBackoff next = before.backoff().after(failure, now, chance.getAsDouble());
+    boolean slow = now - beganNanos >= DEADLINE.toNanos() / 2;
+    return slow && before.found().isEmpty() ? next.until(now) : next;
+  }
+
   @Override
   public Occupant probe(HostPort gossip, int peerPort) {
     PortState etcd = PortState.askPeerPort(new InetSocketAddress(gossip.host(), peerPort));
@@ -199,7 +210,11 @@ final class ProviderDiscovery implements Discovery {
     }
     PortState node =
         PortState.connect(new InetSocketAddress(gossip.host(), gossip.port()), CONNECT_MILLIS);
-    return node == PortState.REFUSED ? Occupant.NOTHING : Occupant.UNKNOWN;
+    return switch (node) {
+      case REFUSED -> Occupant.NOTHING;
+      case OPEN, REACTS -> Occupant.NODE;
+      case UNREACHABLE -> Occupant.UNKNOWN;
+    };
   }
 
   @Override

@@ -68,7 +68,7 @@ class ProviderDiscoveryTest {
 
       assertEquals(Occupant.NOTHING, providers.probe(closed, closed.port()));
       assertEquals(Occupant.ETCD, providers.probe(closed, etcd.getAddress().getPort()));
-      assertEquals(Occupant.UNKNOWN, providers.probe(open, closed.port()));
+      assertEquals(Occupant.NODE, providers.probe(open, closed.port()));
       assertEquals(Occupant.UNKNOWN, providers.probe(closed, open.port()));
     } finally {
       etcd.stop(0);
@@ -94,6 +94,24 @@ class ProviderDiscoveryTest {
     }
 
     assertEquals(List.of(0L, 4L, 12L, 28L, 60L, 120L, 180L, 240L), times);
+  }
+
+  @Test
+  void retriesASlowProviderAtOnceUntilItsFirstAnswer() throws Exception {
+    providers.add(
+        "cloud",
+        query -> {
+          nanos += query.deadline().toNanos();
+          return cloud.discover(query);
+        });
+    E2dException timeout = refusal();
+    failure = null;
+    assertEquals(1, providers.ask().size());
+
+    failure = timeout;
+    refusal();
+    refusal();
+    assertEquals(3, asked);
   }
 
   @Test
