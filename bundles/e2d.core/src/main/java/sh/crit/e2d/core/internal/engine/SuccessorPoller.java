@@ -46,7 +46,10 @@ final class SuccessorPoller {
         (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
     // Loading can delay discovery, a probe and gossip. It does not make a probe time out.
     boolean pending =
-        !answered || found.size() < addresses.size() || found.containsValue(Occupant.NODE);
+        !answered
+            || found.size() < addresses.size()
+            || found.containsValue(Occupant.NODE)
+            || found.containsValue(Occupant.ETCD);
     since.ifPresent(began -> since = OptionalLong.of(began + loading.take(pending)));
     return new SuccessorSigns(
         found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
