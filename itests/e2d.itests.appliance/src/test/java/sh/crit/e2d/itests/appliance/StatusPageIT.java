@@ -137,6 +137,8 @@ class StatusPageIT {
   void aKilledLeaderIsTheFirstNewsAndIsSentOnce() {
     witness = follower();
     browser.driver.get(address(witness, "url"));
+    // The next test needs the events of n3, which the witness can only fetch while n3 runs.
+    browser.awaitText("#events", "resume → done");
     Node leader = leader();
     String name = ThreeNodes.name(leader);
     awaitResolution();
