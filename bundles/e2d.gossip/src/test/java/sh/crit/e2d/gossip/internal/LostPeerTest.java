@@ -123,6 +123,24 @@ class LostPeerTest {
     await().atMost(PATIENCE).until(() -> renewedBy(b, "echo", heard, Duration.ofSeconds(2)));
   }
 
+  /** The states together are larger than the buffers of the connection to the stopped peer. */
+  @Test
+  void aPeerThatDoesNotReadSilencesNobody() throws Exception {
+    Process child = spawn();
+    await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
+
+    signal(child, "STOP");
+
+    for (int i = 0; i < 100; i++) {
+      String reason = i + "x".repeat(200_000);
+      a.publish(because(selfOfA, reason));
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> b.sightings().stream().anyMatch(s -> s.info().reason().equals(reason)));
+    }
+  }
+
   private static void signal(Process child, String name) throws Exception {
     Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(child.pid())).start();
     assertEquals(0, kill.waitFor());

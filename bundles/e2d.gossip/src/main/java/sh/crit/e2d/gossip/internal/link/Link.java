@@ -16,6 +16,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection between two nodes, with mutual TLS if gossip is secured.
@@ -25,6 +27,8 @@ import javax.net.ssl.SSLSocket;
  * however slowly the other side sends, and closing only closes the plain socket.
  */
 final class Link extends Socket {
+  private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+
   /** For the TLS handshake of an outgoing connection. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(2);
 
@@ -32,6 +36,7 @@ final class Link extends Socket {
 
   private final Security security;
   private final MismatchedPeers mismatches;
+  private final WriteProgress progress = new WriteProgress();
   private volatile InputStream in;
   private volatile OutputStream out;
 
@@ -133,7 +138,23 @@ final class Link extends Socket {
   @Override
   public OutputStream getOutputStream() throws IOException {
     OutputStream current = out;
-    return current != null ? current : super.getOutputStream();
+    return current != null ? current : progress.track(super.getOutputStream());
+  }
+
+  void closeIfStalled() {
+    if (progress.isStalled()) {
+      LOG.debug("connection to {} closed: a write has stalled", getRemoteSocketAddress());
+      discard();
+    }
+  }
+
+  /** Closes the link, and only logs a failure. */
+  void discard() {
+    try {
+      close();
+    } catch (IOException e) {
+      LOG.debug("cannot close a connection: {}", e.toString());
+    }
   }
 
   /**

@@ -49,9 +49,14 @@ public final class LinkFactory extends DefaultSocketFactory {
     }
   }
 
+  /** The blocked writers fail, and JGroups connects again with the next message. */
+  private void closeStalled() {
+    open.forEach(Link::closeIfStalled);
+  }
+
   @Override
   public ServerSocket createServerSocket(String service) throws IOException {
-    return new LinkServerSocket(this::create, threads, mismatches);
+    return new LinkServerSocket(this::create, this::closeStalled, threads, mismatches);
   }
 
   @Override

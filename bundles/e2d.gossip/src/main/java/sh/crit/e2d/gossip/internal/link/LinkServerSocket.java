@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -30,16 +31,21 @@ import sh.crit.e2d.spi.notice.Loop;
  *
  * <p>New connections are checked in parallel, each with a timeout. Their number is limited, also
  * for each address; further ones are closed, and a member tries again.
+ *
+ * <p>The listening thread also looks for stalled connections, because it never writes to one. Every
+ * thread of JGroups can be blocked in a write, even while it closes the connection.
  */
 final class LinkServerSocket extends ServerSocket {
   private static final Logger LOG = LoggerFactory.getLogger(LinkServerSocket.class);
   private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final int STALL_CHECK_MILLIS = 1_000;
   private static final int MAX_CHECKED = 32;
   private static final int MAX_CHECKED_PER_ADDRESS = 16;
   private static final int MAX_ACCEPTED = 64;
 
   private final Supplier<Link> links;
+  private final Runnable closeStalled;
   private final ThreadFactory threads;
   private final MismatchedPeers mismatches;
   private final ThreadPoolExecutor checkers;
@@ -48,9 +54,14 @@ final class LinkServerSocket extends ServerSocket {
   private final Set<Link> checked = ConcurrentHashMap.newKeySet();
   private volatile Thread acceptor;
 
-  LinkServerSocket(Supplier<Link> links, ThreadFactory threads, MismatchedPeers mismatches)
+  LinkServerSocket(
+      Supplier<Link> links,
+      Runnable closeStalled,
+      ThreadFactory threads,
+      MismatchedPeers mismatches)
       throws IOException {
     this.links = links;
+    this.closeStalled = closeStalled;
     this.threads = threads;
     this.mismatches = mismatches;
     this.checkers =
@@ -61,6 +72,7 @@ final class LinkServerSocket extends ServerSocket {
   @Override
   public void bind(SocketAddress endpoint, int backlog) throws IOException {
     super.bind(endpoint, backlog);
+    setSoTimeout(STALL_CHECK_MILLIS);
     Thread thread = threads.newThread(this::receive);
     acceptor = thread;
     thread.start();
@@ -94,8 +106,7 @@ final class LinkServerSocket extends ServerSocket {
   }
 
   private void receive() {
-    // It waits for connections for as long as it takes.
-    try (Loop loop = new Loop("the gossip listener", Loop.UNLIMITED, LOG::error)) {
+    try (Loop loop = new Loop("the gossip listener", Loop.BRIEF, LOG::error)) {
       Supplier<Boolean> turn = this::receiveNext;
       while (!isClosed()) {
         if (!loop.turn(turn, false) && !isClosed()) {
@@ -107,10 +118,14 @@ final class LinkServerSocket extends ServerSocket {
   }
 
   private boolean receiveNext() {
+    closeStalled.run();
     Link link = links.get();
     try {
       implAccept(link);
       check(link);
+      return true;
+    } catch (SocketTimeoutException e) {
+      link.discard();
       return true;
     } catch (IOException e) {
       discard(link, e);
@@ -159,10 +174,6 @@ final class LinkServerSocket extends ServerSocket {
   /** Logged at DEBUG only, because any port scanner causes it. */
   private static void discard(Link link, Throwable reason) {
     LOG.debug("connection from {} closed: {}", link.getRemoteSocketAddress(), reason);
-    try {
-      link.close();
-    } catch (IOException e) {
-      LOG.debug("closing it failed: {}", e.toString());
-    }
+    link.discard();
   }
 }
