@@ -32,7 +32,7 @@ import sh.crit.e2d.spi.notice.Loop;
  * <p>New connections are checked in parallel, each with a timeout. Their number is limited, also
  * for each address; further ones are closed, and a member tries again.
  *
- * <p>The listening thread also looks for stalled connections, because it never writes to one. Every
+ * <p>The listening thread also looks for stalled connections, because it never writes to one. Any
  * thread of JGroups can be blocked in a write, even while it closes the connection.
  */
 final class LinkServerSocket extends ServerSocket {
