@@ -9,9 +9,10 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -57,8 +58,8 @@ final class WebServer implements AutoCloseable {
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
           DaemonThreads.named("e2d-web"));
-  private final ScheduledExecutorService retries =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("e2d-web-retry"));
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-web-timer"));
   private HttpServer server;
   private volatile Optional<String> problem = Optional.empty();
 
@@ -77,6 +78,7 @@ final class WebServer implements AutoCloseable {
     this.handler = handler;
     this.retry = retry;
     threads.allowCoreThreadTimeOut(true);
+    timer.setRemoveOnCancelPolicy(true);
   }
 
   static Opener plain(HostPort address) {
@@ -126,7 +128,7 @@ final class WebServer implements AutoCloseable {
     try {
       server = opener.open();
       server.createContext("/", handler);
-      server.setExecutor(threads);
+      server.setExecutor(this::runWithDeadline);
       server.start();
       problem = Optional.empty();
       LOG.info(
@@ -143,8 +145,24 @@ final class WebServer implements AutoCloseable {
         LOG.warn("{}", now);
       }
       problem = Optional.of(now);
-      var unused = retries.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = timer.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
     }
+  }
+
+  /**
+   * Interrupts an exchange after {@link #MAX_ANSWER}, which closes its connection. The JDK's own
+   * timeout cannot end a blocked TLS write: it waits for the write, and holds up all new requests
+   * meanwhile.
+   */
+  private void runWithDeadline(Runnable exchange) {
+    FutureTask<Void> task = new FutureTask<>(exchange, null);
+    Future<?> deadline =
+        timer.schedule(() -> task.cancel(true), MAX_ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+    threads.execute(
+        () -> {
+          task.run();
+          deadline.cancel(false);
+        });
   }
 
   /** Why the server does not listen; empty if it does. */
@@ -159,7 +177,7 @@ final class WebServer implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    retries.shutdownNow();
+    timer.shutdownNow();
     threads.shutdownNow();
     if (server != null) {
       server.stop(0);
