@@ -3,7 +3,6 @@ package sh.crit.e2d.gossip.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -23,6 +22,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +90,7 @@ class StalledWriteTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aStalledWriteClosesOnlyItsConnection(boolean secured) throws Exception {
     Optional<SSLContext> tls =
         secured ? new TestAuthority(dir.resolve("ca.key")).ofHolder().load() : Optional.empty();
@@ -99,8 +100,7 @@ class StalledWriteTest {
     Socket stalled = connect(links, tls).link();
     OutputStream out = stalled.getOutputStream();
 
-    assertTimeoutPreemptively(
-        PATIENCE, () -> assertThrows(IOException.class, () -> out.write(new byte[8 << 20])));
+    assertThrows(IOException.class, () -> out.write(new byte[8 << 20]));
 
     assertTrue(stalled.isClosed());
     idle.link().getOutputStream().write(2);
