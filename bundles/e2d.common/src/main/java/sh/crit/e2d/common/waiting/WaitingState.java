@@ -41,7 +41,7 @@ public enum WaitingState {
   STOPPED_MACHINE(
       "machine-stopped",
       "machine %s, which is %s and may hold the cluster's data",
-      "start it, or abandon its data with e2d forget %s"),
+      "bring its node online, or abandon its data with e2d forget %s"),
   OVERDUE(
       "bootstrap-timeout",
       "the operator: bootstrapTimeout has passed without a cluster",
