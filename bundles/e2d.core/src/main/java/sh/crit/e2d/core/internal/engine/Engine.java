@@ -227,6 +227,7 @@ public final class Engine implements AutoCloseable {
                 done,
                 () -> {
                   history.ordered(scheduler.wallClock(), step);
+                  snapshot = snapshot.map(before -> before.during(step));
                   carryOut(step, done);
                 }));
     return done;

@@ -1,0 +1,64 @@
+package sh.crit.e2d.core.internal.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.OrderBench;
+
+/** {@code /ready}, {@code e2d status} and gossip all report the status in the engine's snapshot. */
+class RequestedRestartTest {
+  private final OrderBench bench = new OrderBench();
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, the local etcd is restarting",
+    "true, the local etcd is stopped for defragmentation"
+  })
+  void theNodeIsDegradedUntilTheRestartEnds(boolean defragment, String reason) {
+    Engine engine = healthyMember();
+    List<Decision> meanwhile = new ArrayList<>();
+
+    CompletableFuture<Void> done =
+        engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, defragment));
+    engine.wake();
+    bench.scheduler.execute(() -> meanwhile.add(engine.snapshot().orElseThrow().decision()));
+    bench.scheduler.run();
+
+    assertEquals(NodeStatus.DEGRADED, meanwhile.get(0).status());
+    assertEquals(reason, meanwhile.get(0).reason());
+    assertEquals("in-progress", meanwhile.get(0).waits().get(0).code());
+    assertTrue(done.isDone() && !done.isCompletedExceptionally(), done::toString);
+    assertEquals(NodeStatus.RUNNING, engine.snapshot().orElseThrow().decision().status());
+  }
+
+  private Engine healthyMember() {
+    bench.onDisk = Observations.intact(false);
+    bench.running = true;
+    Engine engine =
+        bench.engine(
+            bench.parts().discovery(),
+            (spec, seen, memory, now) ->
+                new Decision(
+                    Situation.NONE,
+                    NodeStatus.RUNNING,
+                    "voting member",
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    memory));
+    engine.start();
+    bench.scheduler.run();
+    return engine;
+  }
+}
