@@ -10,6 +10,7 @@ package sh.crit.e2d.common.waiting;
 public enum WaitingState {
   // Nobody has to act.
   MOMENT("in-progress", "%s", "no action is needed"),
+  RESTART("restarting", "%s to start after a planned %s", "no action is needed"),
   RETRY("retrying", "%s", "e2d keeps retrying"),
   SPARE("spare", "%s", "this spare node then becomes a voter"),
   DEPARTURE("terminating", "%s, because %s", "the machine can then be terminated"),

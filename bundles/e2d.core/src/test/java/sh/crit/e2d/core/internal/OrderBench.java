@@ -67,6 +67,7 @@ public final class OrderBench {
   public final List<Duration> stops = new ArrayList<>();
   public final List<Duration> suspensions = new ArrayList<>();
   public final List<PeerSighting> sightings = new ArrayList<>();
+  public final List<NodeInfo> published = new ArrayList<>();
   public NodeState state = NodeState.NEW;
   public DataDescriptor onDisk = DataDescriptor.absent();
   public String name = "n1";
@@ -386,7 +387,7 @@ public final class OrderBench {
   private final class Heard implements Gossip {
     @Override
     public void publish(NodeInfo self) {
-      // There are no listeners.
+      published.add(self);
     }
 
     @Override

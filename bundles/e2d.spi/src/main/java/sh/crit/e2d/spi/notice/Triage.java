@@ -50,7 +50,8 @@ public final class Triage {
 
   private Triage(StatusView status, boolean quorum) {
     this.status = status;
-    this.quorum = quorum;
+    // The quorum may be older than the stop of the local etcd, if a step has run since then.
+    this.quorum = quorum && !(isLocalMemberStopped() && isMajorityUnreachable());
   }
 
   /** Assesses a status, which lists members only if a quorum has answered. */
@@ -171,6 +172,9 @@ public final class Triage {
     if (waits(WaitingState.LOST_DATA, WaitingState.DAMAGED_DATA)) {
       return "at risk: this node's copy is missing or damaged";
     }
+    if (waits(WaitingState.RESTART) && status.requiredClusterSize() == 1) {
+      return "intact, but on only one member";
+    }
     if (isBlind()
         || status.state() == NodeStatus.STARTING
         || status.state() == NodeStatus.REFUSED) {
@@ -231,7 +235,7 @@ public final class Triage {
       return Optional.of(
           "make sure that the backup store is readable and contains the backups, and the node continues automatically; e2d snapshot check tests the store");
     }
-    if (waits(WaitingState.PAUSED) && lacksMembers()) {
+    if (waits(WaitingState.PAUSED) && lacksOtherMembers()) {
       return Optional.of(
           "start the missing members, and then run e2d resume. If you resume first, e2d may remove them");
     }
@@ -361,6 +365,21 @@ public final class Triage {
 
   private boolean lacksMembers() {
     return warns(WarningCode.MEMBER_UNREACHABLE, WarningCode.MEMBERS_MISSING);
+  }
+
+  private boolean lacksOtherMembers() {
+    return warns(WarningCode.MEMBERS_MISSING)
+        || (lacksMembers() && status.members().stream().anyMatch(m -> !m.answers() && !isLocal(m)));
+  }
+
+  private boolean isLocalMemberStopped() {
+    return status.companion().isEmpty()
+        && status.etcdPid() == 0
+        && status.members().stream().anyMatch(this::isLocal);
+  }
+
+  private boolean isLocal(MemberView member) {
+    return member.name().equals(status.node());
   }
 
   private boolean is(StandbyView.Role role) {

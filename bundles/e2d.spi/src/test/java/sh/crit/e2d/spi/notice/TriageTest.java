@@ -19,7 +19,10 @@ import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.StatusView.BackupHealth;
 
 class TriageTest {
-  /** Facts are words: +code is a wait, !code a warning, and each "up" or "down" a listed member. */
+  /**
+   * Facts are words: +code is a wait, !code a warning, each "up" or "down" a listed member, and
+   * "stopped" the local member without its etcd.
+   */
   private static StatusView status(NodeStatus state, String facts) {
     List<String> words = List.of(facts.split(" ", -1));
     boolean empty = words.contains("empty");
@@ -30,10 +33,13 @@ class TriageTest {
         "",
         empty ? "" : "c1",
         words.contains("single") ? 1 : 3,
-        words.stream().filter(List.of("up", "down")::contains).map(TriageTest::member).toList(),
+        words.stream()
+            .filter(List.of("up", "down", "stopped")::contains)
+            .map(TriageTest::member)
+            .toList(),
         "",
         "",
-        empty ? 0 : 1,
+        empty || words.contains("stopped") ? 0 : 1,
         false,
         "",
         "",
@@ -65,7 +71,7 @@ class TriageTest {
 
   private static MemberView member(String word) {
     return new MemberView(
-        "",
+        word.equals("stopped") ? "n1" : "",
         "",
         "",
         "",
@@ -104,6 +110,12 @@ class TriageTest {
     "RUNNING, up storeless !members-missing, Degraded, yes, at risk, snapshot.file",
     "DEGRADED, up up down +member-lost !member-unreachable, Degraded, yes, fewer, member-lost",
     "RUNNING, up up down +paused !member-unreachable, Degraded, yes, fewer, start the missing",
+    "WAITING, up up stopped +paused !member-unreachable, Degraded, only through, fewer, [paused]",
+    "DEGRADED, single stopped +restarting, Unavailable, not through, intact, [restarting]",
+    "DEGRADED, up up stopped +restarting !member-unreachable, Degraded, only, intact, [restarting]",
+    "RUNNING, up up down +restarting !member-unreachable, Degraded, yes, intact, [restarting]",
+    "RESTORING, stopped down down !member-unreachable, Unavailable, no:, restoring, wait",
+    "WAITING, empty down down down +spare, Possibly unavailable, unknown, at risk, network",
     "LEARNER, up, Degraded, only through other, no known risk, wait",
     "WAITING, +in-progress, Unavailable, not through, at risk, its message",
     "WAITING, empty +backup-needed, Unavailable, not through, cannot get a backup, readable",

@@ -227,7 +227,7 @@ public final class Engine implements AutoCloseable {
                 done,
                 () -> {
                   history.ordered(scheduler.wallClock(), step);
-                  snapshot = snapshot.map(before -> before.during(step));
+                  snapshot = snapshot.map(before -> RequestedRestart.during(step, before));
                   carryOut(step, done);
                 }));
     return done;

@@ -62,6 +62,11 @@ final class AdminStates {
     return data.isIntact() ? data.memberId() == member.id() : member.isAt(peerUrl);
   }
 
+  /** The other nodes that were heard lately. */
+  List<NodeInfo> peers() {
+    return peers;
+  }
+
   /** The names of the paused nodes, this one first. */
   List<String> paused() {
     Stream<String> self =

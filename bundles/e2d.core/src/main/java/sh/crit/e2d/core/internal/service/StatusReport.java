@@ -28,6 +28,7 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.RequestedRestart;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.PodUpdates;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -81,8 +82,8 @@ final class StatusReport {
       boolean stopping,
       List<Notice> alarms) {
     Decision decision = snapshot.decision();
-    List<Notice> waits = Notice.concat(decision.waits(), reconciler.waiting(), updates.waiting());
     AdminStates adminStates = adminStates(snapshot);
+    List<Notice> waits = waits(decision, adminStates);
     List<Notice> warnings =
         warnings(snapshot, adminStates, MemberReport.unreachable(members, cutOff), alarms);
     return new StatusView(
@@ -109,6 +110,14 @@ final class StatusReport {
             Notice.messages(alarms))
         .withCodes(waits, warnings)
         .withBackups(backups.of(clusterId(snapshot)));
+  }
+
+  private List<Notice> waits(Decision decision, AdminStates adminStates) {
+    return Notice.concat(
+        decision.waits(),
+        RequestedRestart.waitsFor(adminStates.peers()),
+        reconciler.waiting(),
+        updates.waiting());
   }
 
   /** Before the first decision. */

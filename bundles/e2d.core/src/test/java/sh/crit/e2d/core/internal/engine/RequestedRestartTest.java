@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -37,9 +39,23 @@ class RequestedRestartTest {
 
     assertEquals(NodeStatus.DEGRADED, meanwhile.get(0).status());
     assertEquals(reason, meanwhile.get(0).reason());
-    assertEquals("in-progress", meanwhile.get(0).waits().get(0).code());
+    assertEquals("restarting", meanwhile.get(0).waits().get(0).code());
     assertTrue(done.isDone() && !done.isCompletedExceptionally(), done::toString);
     assertEquals(NodeStatus.RUNNING, engine.snapshot().orElseThrow().decision().status());
+  }
+
+  @Test
+  void theOtherNodesWaitForIt() {
+    Engine engine = healthyMember();
+    CompletableFuture<Void> unused =
+        engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
+    engine.wake();
+    bench.scheduler.run();
+
+    assertEquals(
+        List.of(
+            "[restarting] etcd on n1 to start after a planned defragmentation; no action is needed"),
+        RequestedRestart.waitsFor(bench.published).stream().map(Notice::line).distinct().toList());
   }
 
   private Engine healthyMember() {
