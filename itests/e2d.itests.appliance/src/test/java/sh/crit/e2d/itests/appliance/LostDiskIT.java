@@ -10,7 +10,9 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -98,15 +100,30 @@ class LostDiskIT {
     assertEquals(backup, node.get("after"));
   }
 
-  private void assertNoSecret() throws IOException {
+  private void assertNoSecret() {
     assertFalse(node.output().contains(RealS3.SECRET));
     assertFalse(node.ask("status").orFail().contains(RealS3.SECRET));
+    // The running node may rename a file while the directory is read.
+    List<Path> found =
+        await()
+            .atMost(Node.PATIENCE)
+            .ignoreExceptionsMatching(
+                e ->
+                    e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
+            .until(this::filesWithSecret, any -> true);
+    assertEquals(List.of(), found);
+  }
+
+  private List<Path> filesWithSecret() throws IOException {
+    List<Path> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(node.files().home())) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        assertFalse(text.contains(RealS3.SECRET), file.toString());
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(RealS3.SECRET)) {
+          found.add(file);
+        }
       }
     }
+    return found;
   }
 
   private void backUp(String store, String compression, boolean encrypted) {

@@ -219,8 +219,9 @@ class StandbyTroubleIT {
   }
 
   /** Writes a value, and returns the chunk that it is stored in. */
-  private Path chunkOf(Node primary, String value) throws IOException {
-    Set<Path> before = chunks();
+  private Path chunkOf(Node primary, String value) {
+    Set<Path> before =
+        await().atMost(Node.PATIENCE).ignoreExceptions().until(this::chunks, any -> true);
     primary.put("key", value);
     return await()
         .atMost(Node.PATIENCE)
