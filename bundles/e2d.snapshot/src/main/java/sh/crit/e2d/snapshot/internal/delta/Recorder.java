@@ -58,6 +58,7 @@ public final class Recorder {
   private String beginning = "";
   private String lastProblem = "";
   private boolean etcdFailed; // since the last good turn
+  private boolean etcdWasDown; // the last problem is that no session could begin at etcd
   private boolean takesOver; // from another node, and has stored nothing yet
   private volatile boolean restart;
   private volatile Consumer<String> loss = line -> {};
@@ -228,14 +229,23 @@ public final class Recorder {
       if (sources.chunks().hasOtherFormThan(base.get())) {
         requests.want(BackupCause.FORMAT_CHANGED);
       }
-      if (lastProblem.isEmpty()) {
-        LOG.info("recording changes after revision {} of backup {}", chain.reach(), beginning);
-        if (awaited) {
-          listener.accept(session.get().restorable().summary(), "");
-        }
-      }
+      announce(session.get(), chain, awaited);
       return true;
     }
+  }
+
+  /** A new session ends the wait for a backup or for etcd, but not a problem of the store. */
+  private void announce(ChainWatch watch, Chain chain, boolean awaited) {
+    if (etcdWasDown) {
+      lastProblem = "";
+    }
+    if (lastProblem.isEmpty()) {
+      LOG.info("recording changes after revision {} of backup {}", chain.reach(), beginning);
+      if (awaited || etcdWasDown) {
+        listener.accept(watch.restorable().summary(), "");
+      }
+    }
+    etcdWasDown = false;
   }
 
   /** A chain that has lost its last chunks looks whole. Only who has stored them can tell. */
@@ -345,6 +355,7 @@ public final class Recorder {
     LOG.debug("recording changes: a turn failed", e);
     String base = session.map(watch -> watch.chain().base().id()).orElse(beginning);
     boolean superseded = session.flatMap(ChainWatch::next).isPresent();
+    etcdWasDown = session.isEmpty() && Failures.isOfEtcd(e) && etcdFailed;
     if (session.isPresent() && failsAgain() && superseded) {
       choice.abandon(base); // a later backup has the changes that cannot be recorded
     }

@@ -97,6 +97,31 @@ class RecorderTest {
     assertWhole();
   }
 
+  @Test
+  void theWarningAboutAStoppedEtcdEndsWithoutWaitingForTheInterval() throws Exception {
+    begin(false);
+    Recorder recorder = bench.recorder(Duration.ofHours(1));
+    bench.etcd.kill();
+    recorder.turn(true);
+    recorder.turn(true);
+    assertEquals(List.of(false), bench.told.stream().map(String::isEmpty).toList());
+
+    bench.etcd.start();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> bench.client.cluster().status(bench.etcd.url, Duration.ofSeconds(5)) != null);
+    Thread turn = new Thread(() -> recorder.turn(true));
+    turn.setDaemon(true);
+    turn.start();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> bench.told.contains(""));
+    recorder.flush(bench.etcd.put("key", "1"));
+    turn.join();
+    recorder.end();
+    assertWhole();
+  }
+
   /** A recovery bundle waits for the writes that were acknowledged before it. */
   @Test
   void aCallerCanWaitUntilARevisionIsStored() throws Exception {
