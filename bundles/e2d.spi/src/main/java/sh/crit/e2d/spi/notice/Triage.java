@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.Notice;
@@ -144,7 +145,9 @@ public final class Triage {
       return "intact, but it lacks the writes that the new primary has accepted";
     }
     if (!quorum || isMajorityUnreachable()) {
-      return dataWithoutQuorum() + "; " + backups();
+      return waits(WaitingState.RESTART) && status.requiredClusterSize() == 1
+          ? "intact, but on only one member"
+          : dataWithoutQuorum() + "; " + backups();
     }
     if (is(StandbyView.Role.STANDBY)) {
       return warns(WarningCode.STANDBY_REPLICATION)
@@ -171,9 +174,6 @@ public final class Triage {
     }
     if (waits(WaitingState.LOST_DATA, WaitingState.DAMAGED_DATA)) {
       return "at risk: this node's copy is missing or damaged";
-    }
-    if (waits(WaitingState.RESTART) && status.requiredClusterSize() == 1) {
-      return "intact, but on only one member";
     }
     if (isBlind()
         || status.state() == NodeStatus.STARTING
@@ -255,6 +255,12 @@ public final class Triage {
     }
     if (isSplit()) {
       return "decide which cluster to keep, and stop the other one";
+    }
+    List<MemberView> silent = status.members().stream().filter(each -> !each.answers()).toList();
+    if (silent.size() == 1 && silent.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
+      return "run e2d resume on "
+          + silent.get(0).name()
+          + ": a paused node does not start its etcd";
     }
     if (lacksMembers() || isMajorityUnreachable()) {
       return "start or replace the missing members, or fix the network to them"

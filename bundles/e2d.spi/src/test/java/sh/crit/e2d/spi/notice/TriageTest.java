@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
@@ -20,8 +21,8 @@ import sh.crit.e2d.api.service.StatusView.BackupHealth;
 
 class TriageTest {
   /**
-   * Facts are words: +code is a wait, !code a warning, each "up" or "down" a listed member, and
-   * "stopped" the local member without its etcd.
+   * Facts are words: +code is a wait, !code a warning, each "up" or "down" a listed member,
+   * "stopped" the local member without its etcd, and "paused" such a member on a paused peer.
    */
   private static StatusView status(NodeStatus state, String facts) {
     List<String> words = List.of(facts.split(" ", -1));
@@ -34,7 +35,7 @@ class TriageTest {
         empty ? "" : "c1",
         words.contains("single") ? 1 : 3,
         words.stream()
-            .filter(List.of("up", "down", "stopped")::contains)
+            .filter(List.of("up", "down", "stopped", "paused")::contains)
             .map(TriageTest::member)
             .toList(),
         "",
@@ -71,7 +72,7 @@ class TriageTest {
 
   private static MemberView member(String word) {
     return new MemberView(
-        word.equals("stopped") ? "n1" : "",
+        word.equals("stopped") ? "n1" : "n2",
         "",
         "",
         "",
@@ -79,7 +80,7 @@ class TriageTest {
         word.equals("up") ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE,
         0,
         0,
-        Optional.empty());
+        Optional.of(Stance.PAUSED).filter(any -> word.equals("paused")));
   }
 
   @ParameterizedTest
@@ -116,6 +117,8 @@ class TriageTest {
     "RUNNING, up up down +restarting !member-unreachable, Degraded, yes, intact, [restarting]",
     "RESTORING, stopped down down !member-unreachable, Unavailable, no:, restoring, wait",
     "WAITING, empty down down down +spare, Possibly unavailable, unknown, at risk, network",
+    "RUNNING, up up paused !member-unreachable, Degraded, yes, fewer, e2d resume on n2",
+    "RUNNING, up up up down paused !member-unreachable, Degraded, yes, fewer, replace",
     "LEARNER, up, Degraded, only through other, no known risk, wait",
     "WAITING, +in-progress, Unavailable, not through, at risk, its message",
     "WAITING, empty +backup-needed, Unavailable, not through, cannot get a backup, readable",
