@@ -80,6 +80,12 @@ func begin(s setup) *trial {
 	await("there is a backup", patience, func() error { return unless(hasBackup(), "the store has none") })
 	if s.large {
 		fill(*megabytes)
+		// All machines share the cores, which cannot also catch up on a gigabyte of changes during the case.
+		await("the large values are backed up", 2*patience, func() error {
+			_, err := t.voters[0].e2d("snapshot")
+			return err
+		})
+		t.awaitWhole(patience)
 	}
 	t.load = startLoad()
 	time.Sleep(5 * time.Second)
