@@ -242,11 +242,21 @@ public final class Triage {
     Set<String> harmless = Set.of(WaitingState.MOMENT.code(), WaitingState.SPARE.code());
     return status.codedWaits().stream()
         .filter(each -> !harmless.contains(each.code()))
+        .filter(each -> !each.code().equals(WaitingState.RESTART.code()) || !outranksRestart())
         .filter(
             each ->
                 status.ailments().isEmpty() || !each.code().equals(WaitingState.SICKNESS.code()))
         .findFirst()
         .map(each -> "[" + each.code() + "] the node waits for " + each.message());
+  }
+
+  /** A planned restart needs no action, but it must not hide the advice for these problems. */
+  private boolean outranksRestart() {
+    return isSplit() || !status.ailments().isEmpty() || silentMembers().size() > 1;
+  }
+
+  private List<MemberView> silentMembers() {
+    return status.members().stream().filter(each -> !each.answers()).toList();
   }
 
   private String forWarnings() {
@@ -256,7 +266,7 @@ public final class Triage {
     if (isSplit()) {
       return "decide which cluster to keep, and stop the other one";
     }
-    List<MemberView> silent = status.members().stream().filter(each -> !each.answers()).toList();
+    List<MemberView> silent = silentMembers();
     if (silent.size() == 1 && silent.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
       return "run e2d resume on "
           + silent.get(0).name()
@@ -375,7 +385,7 @@ public final class Triage {
 
   private boolean lacksOtherMembers() {
     return warns(WarningCode.MEMBERS_MISSING)
-        || (lacksMembers() && status.members().stream().anyMatch(m -> !m.answers() && !isLocal(m)));
+        || (lacksMembers() && !silentMembers().stream().allMatch(this::isLocal));
   }
 
   private boolean isLocalMemberStopped() {

@@ -119,6 +119,8 @@ class TriageTest {
     "WAITING, empty down down down +spare, Possibly unavailable, unknown, at risk, network",
     "RUNNING, up up paused !member-unreachable, Degraded, yes, fewer, e2d resume on n2",
     "RUNNING, up up up down paused !member-unreachable, Degraded, yes, fewer, replace",
+    "RUNNING, up up up down down +restarting !member-unreachable, Degraded, yes, fewer, replace",
+    "RUNNING, up up down +restarting !split-brain, Degraded, yes, split brain, which cluster",
     "LEARNER, up, Degraded, only through other, no known risk, wait",
     "WAITING, +in-progress, Unavailable, not through, at risk, its message",
     "WAITING, empty +backup-needed, Unavailable, not through, cannot get a backup, readable",
