@@ -226,8 +226,8 @@ public final class Triage {
   }
 
   private Optional<String> forWaits() {
-    boolean awaitsMajority = waits(WaitingState.QUORUM) && !waits(WaitingState.PAUSED) && !quorum;
-    if (awaitsMajority) {
+    boolean awaitsMajority = waits(WaitingState.QUORUM) || isWorseThanRestart();
+    if (awaitsMajority && !waits(WaitingState.PAUSED) && !quorum) {
       return Optional.of(
           "run e2d status on the other nodes. Start those that are down, or fix the network. Only if a majority is permanently lost, follow docs/repair/quorum-lost.md");
     }
@@ -252,7 +252,14 @@ public final class Triage {
 
   /** A planned restart needs no action, but it must not hide the advice for these problems. */
   private boolean outranksRestart() {
-    return isSplit() || !status.ailments().isEmpty() || silentMembers().size() > 1;
+    return isSplit() || !status.ailments().isEmpty() || isWorseThanRestart();
+  }
+
+  /** A planned restart explains one missing member, and an outage only if that is the only one. */
+  private boolean isWorseThanRestart() {
+    boolean outage = !quorum || isMajorityUnreachable();
+    return waits(WaitingState.RESTART)
+        && (silentMembers().size() > 1 || (outage && status.requiredClusterSize() > 1));
   }
 
   private List<MemberView> silentMembers() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
@@ -121,6 +122,7 @@ class TriageTest {
     "RUNNING, up up up down paused !member-unreachable, Degraded, yes, fewer, replace",
     "RUNNING, up up up down down +restarting !member-unreachable, Degraded, yes, fewer, replace",
     "RUNNING, up up down +restarting !split-brain, Degraded, yes, split brain, which cluster",
+    "DEGRADED, up down stopped +restarting, Unavailable, not through, at risk, other nodes",
     "LEARNER, up, Degraded, only through other, no known risk, wait",
     "WAITING, +in-progress, Unavailable, not through, at risk, its message",
     "WAITING, empty +backup-needed, Unavailable, not through, cannot get a backup, readable",
@@ -133,6 +135,14 @@ class TriageTest {
     assertTrue(found.writes().startsWith(writes), found.writes());
     assertTrue(found.data().contains(data), found.data());
     assertTrue(found.action().contains(action), found.action());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "up down stopped", "down down stopped", "up stopped", "up paused"})
+  void aPlannedRestartOfOneMemberDoesNotExplainAnOutage(String members) {
+    Assessment found = Triage.assess(status(NodeStatus.DEGRADED, members + " +restarting"));
+    assertFalse(found.writes().startsWith("yes"), found.writes());
+    assertFalse(found.action().contains("its message"), found.action());
   }
 
   @Test
