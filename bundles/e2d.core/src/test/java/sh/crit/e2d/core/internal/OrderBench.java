@@ -265,8 +265,11 @@ public final class OrderBench {
 
   /** The service for commands and monitoring, after the engine has observed everything. */
   public ApplianceService service() {
+    return service(engine());
+  }
+
+  public ApplianceService service(Engine engine) {
     DiscoveryView nobody = new DiscoveryView("static", List.of(), List.of(), List.of(), "", 1);
-    Engine engine = engine();
     OrderService orders = new OrderService(parts(), engine, OrderWait.REAL);
     return new ApplianceService(
         parts(),

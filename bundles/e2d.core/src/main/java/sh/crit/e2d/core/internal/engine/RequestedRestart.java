@@ -39,12 +39,21 @@ public final class RequestedRestart {
     return new EngineState(restarting, before.seen(), before.atNanos());
   }
 
+  /** Whether the local node is in such a restart, which includes the shutdown of its etcd. */
+  public static boolean isRunning(EngineState state) {
+    return isRestart(state.decision().reason());
+  }
+
   /** The waits of a node for those of its peers that report a restart. */
   public static List<Notice> waitsFor(List<NodeInfo> peers) {
     return peers.stream()
-        .filter(peer -> peer.reason().equals(RESTARTING) || peer.reason().equals(DEFRAGMENTING))
+        .filter(peer -> isRestart(peer.reason()))
         .map(peer -> waitFor("etcd on " + peer.name(), peer.reason()))
         .toList();
+  }
+
+  private static boolean isRestart(String reason) {
+    return reason.equals(RESTARTING) || reason.equals(DEFRAGMENTING);
   }
 
   private static Notice waitFor(String etcd, String reason) {

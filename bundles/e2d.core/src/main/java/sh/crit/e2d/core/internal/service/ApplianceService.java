@@ -42,6 +42,7 @@ import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.RequestedRestart;
 import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.OrderService;
 import sh.crit.e2d.core.internal.order.OrderWait;
@@ -151,7 +152,9 @@ public final class ApplianceService implements ClusterManager {
     boolean restarts =
         (etcd.lastExit().isPresent() || etcd.running())
             && parts.scheduler().nanos() - etcd.sinceNanos() < RESTARTING.toNanos();
-    if (restarts || !MemberReport.isMajoritySilent(listed)) {
+    if (restarts
+        || RequestedRestart.isRunning(snapshot)
+        || !MemberReport.isMajoritySilent(listed)) {
       return diagnosed(snapshot, listed, false);
     }
     return Inquiry.start(

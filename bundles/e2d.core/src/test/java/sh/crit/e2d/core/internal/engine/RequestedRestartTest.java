@@ -3,18 +3,22 @@ package sh.crit.e2d.core.internal.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 
@@ -56,6 +60,28 @@ class RequestedRestartTest {
         List.of(
             "[restarting] etcd on n1 to start after a planned defragmentation; no action is needed"),
         RequestedRestart.waitsFor(bench.published).stream().map(Notice::line).distinct().toList());
+  }
+
+  /** An etcd that shuts down refuses clients, but still votes, so a quorum answers. */
+  @Test
+  void theNetworkIsNotBlamedWhileEtcdShutsDown() {
+    bench.etcds.answering = Set.of(3L);
+    bench.etcds.reading =
+        Optional.of(
+            BenchEtcds.cluster(BenchEtcds.voter(1), BenchEtcds.voter(2), BenchEtcds.voter(3)));
+    Engine engine = healthyMember();
+    Appliance service = bench.service(engine);
+    bench.scheduler.pass(Duration.ofSeconds(20));
+    List<String> meanwhile = new ArrayList<>();
+
+    CompletableFuture<Void> unused =
+        engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
+    engine.wake();
+    bench.scheduler.execute(() -> meanwhile.addAll(service.status().warnings()));
+    bench.scheduler.run();
+
+    String warnings = meanwhile.toString();
+    assertTrue(warnings.contains("not answering: n1") && !warnings.contains("firewalls"), warnings);
   }
 
   private Engine healthyMember() {
