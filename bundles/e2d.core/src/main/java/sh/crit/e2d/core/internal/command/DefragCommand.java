@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.command.Orders;
     section = Section.MAINTENANCE,
     flags = {
       "--all: defragments every member of the cluster",
-      Orders.CONFIRM,
+      OrderCommand.CONFIRM_IF_NEEDED,
       Orders.WITHOUT_BACKUP
     },
     timeout = Wait.UNLIMITED)

@@ -32,7 +32,7 @@ import sh.crit.e2d.spi.command.Orders;
     name = "resume",
     summary = "resumes normal operation after pause or leave",
     section = Section.MAINTENANCE,
-    flags = Orders.CONFIRM,
+    flags = OrderCommand.CONFIRM_IF_NEEDED,
     timeout = Wait.THREE_MINUTES,
     ownCluster = true)
 @CommandSpec(
@@ -55,7 +55,7 @@ import sh.crit.e2d.spi.command.Orders;
     summary = "switches this node's etcd to a version such as 3.6, a binary, or the configured one",
     section = Section.MAINTENANCE,
     arguments = "[ETCD]",
-    flags = {Orders.CONFIRM, Orders.WITHOUT_BACKUP},
+    flags = {OrderCommand.CONFIRM_IF_NEEDED, Orders.WITHOUT_BACKUP},
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 @CommandSpec(
@@ -106,6 +106,10 @@ import sh.crit.e2d.spi.command.Orders;
     timeout = Wait.THREE_MINUTES,
     ownCluster = true)
 public final class OrderCommand implements Command {
+  /** The flag of a command that shows a plan only in some cases. */
+  static final String CONFIRM_IF_NEEDED =
+      "--confirm PLAN: confirms a plan; if none is needed, the command runs immediately";
+
   static final String NO_NODES =
       "the other nodes cannot be asked: gossip has not started yet or is stopping; try again soon";
 
