@@ -174,7 +174,7 @@ public record ClusterSpec(
   public static String tolerance(long answering, long voters) {
     long spare = answering - quorum(voters);
     if (spare < 0) {
-      return "that is not a quorum, so clients cannot write";
+      return "that is not a quorum, so clients cannot write if the others are down";
     }
     return spare == 0
         ? "if one more fails, the cluster loses its quorum"

@@ -80,6 +80,17 @@ class HeldNodesTest {
     String warning = String.join("", laterWarnings(() -> {}));
     assertTrue(warning.contains("the cluster has a quorum, but this machine"), warning);
     assertFalse(warning.contains("clients cannot write"), warning);
+    // An etcd that shuts down looks the same: it refuses clients, but still votes.
+    assertTrue(warning.contains("may be shutting down; if this persists, check"), warning);
+  }
+
+  /** The assessment says "unknown" here, and the warning must not contradict it. */
+  @Test
+  void silentMembersAreNoProofThatWritesFail() {
+    bench.etcds.answering = Set.of(1L);
+
+    String warning = warnings("not answering: n2").get(0);
+    assertTrue(warning.endsWith("clients cannot write if the others are down"), warning);
   }
 
   /** The warnings when etcd has run for a while, and something has changed since the last round. */
