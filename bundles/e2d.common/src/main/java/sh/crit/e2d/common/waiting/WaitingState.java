@@ -9,8 +9,8 @@ package sh.crit.e2d.common.waiting;
  */
 public enum WaitingState {
   // Nobody has to act.
-  MOMENT("in-progress", "%s", "no action is needed"),
-  RESTART("restarting", "%s to start after a planned %s", "no action is needed"),
+  MOMENT("in-progress", "%s", "this wait needs no action"),
+  RESTART("restarting", "%s to start after a planned %s", "this wait needs no action"),
   RETRY("retrying", "%s", "e2d keeps retrying"),
   SPARE("spare", "%s", "this spare node then becomes a voter"),
   DEPARTURE("terminating", "%s, because %s", "the machine can then be terminated"),

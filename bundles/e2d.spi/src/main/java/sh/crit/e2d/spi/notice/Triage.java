@@ -239,27 +239,35 @@ public final class Triage {
       return Optional.of(
           "start the missing members, and then run e2d resume. If you resume first, e2d may remove them");
     }
-    Set<String> harmless = Set.of(WaitingState.MOMENT.code(), WaitingState.SPARE.code());
+    Set<String> harmless =
+        Set.of(WaitingState.MOMENT.code(), WaitingState.RESTART.code(), WaitingState.SPARE.code());
     return status.codedWaits().stream()
         .filter(each -> !harmless.contains(each.code()))
-        .filter(each -> !each.code().equals(WaitingState.RESTART.code()) || !outranksRestart())
         .filter(
             each ->
                 status.ailments().isEmpty() || !each.code().equals(WaitingState.SICKNESS.code()))
         .findFirst()
-        .map(each -> "[" + each.code() + "] the node waits for " + each.message());
+        .map(Triage::advice);
   }
 
-  /** A planned restart needs no action, but it must not hide the advice for these problems. */
-  private boolean outranksRestart() {
-    return isSplit() || !status.ailments().isEmpty() || isWorseThanRestart();
+  private static String advice(Notice wait) {
+    return "[" + wait.code() + "] the node waits for " + wait.message();
+  }
+
+  /** The wait for a planned restart, if that explains all members that are missing. */
+  private Optional<Notice> plannedRestart() {
+    return status.codedWaits().stream()
+        .filter(each -> each.code().equals(WaitingState.RESTART.code()) && !isWorseThanRestart())
+        .findFirst();
   }
 
   /** A planned restart explains one missing member, and an outage only if that is the only one. */
   private boolean isWorseThanRestart() {
     boolean outage = !quorum || isMajorityUnreachable();
     return waits(WaitingState.RESTART)
-        && (silentMembers().size() > 1 || (outage && status.requiredClusterSize() > 1));
+        && (silentMembers().size() > 1
+            || warns(WarningCode.MEMBERS_MISSING)
+            || (outage && status.requiredClusterSize() > 1));
   }
 
   private List<MemberView> silentMembers() {
@@ -273,15 +281,9 @@ public final class Triage {
     if (isSplit()) {
       return "decide which cluster to keep, and stop the other one";
     }
-    List<MemberView> silent = silentMembers();
-    if (silent.size() == 1 && silent.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
-      return "run e2d resume on "
-          + silent.get(0).name()
-          + ": a paused node does not start its etcd";
-    }
-    if (lacksMembers() || isMajorityUnreachable()) {
-      return "start or replace the missing members, or fix the network to them"
-          + (status.backups() == BackupHealth.NOT_CONFIGURED ? "; then " + ENABLE_BACKUPS : "");
+    boolean restarts = plannedRestart().isPresent();
+    if (!restarts && (lacksMembers() || isMajorityUnreachable())) {
+      return forMissingMembers();
     }
     if (warns(WarningCode.STORE_CONFLICT)) {
       return "follow the warning [store-conflict] in e2d status, and check for a second cluster (split brain)";
@@ -289,20 +291,39 @@ public final class Triage {
     if (backupHealth() == BackupHealth.FAILING) {
       return "fix the backups; e2d status and e2d snapshot status show the error";
     }
-    List<String> codes = status.codedWarnings().stream().map(Notice::code).distinct().toList();
+    List<String> codes =
+        status.codedWarnings().stream()
+            .map(Notice::code)
+            .filter(code -> !code.equals(WarningCode.MEMBER_UNREACHABLE.code()))
+            .distinct()
+            .toList();
     if (!codes.isEmpty()) {
       return "resolve what e2d status reports as " + codes;
     }
-    if (!servesLocally() && !waits(WaitingState.SPARE)) {
+    if (restarts || (!servesLocally() && !waits(WaitingState.SPARE))) {
       return patience();
     }
     return status.backups() == BackupHealth.NOT_CONFIGURED ? ENABLE_BACKUPS : "none";
   }
 
+  /** The advice is conditional, because this node may not have heard of a planned restart yet. */
+  private String forMissingMembers() {
+    List<MemberView> silent = silentMembers();
+    if (silent.size() == 1 && silent.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
+      return "run e2d resume on "
+          + silent.get(0).name()
+          + ": a paused node does not start its etcd";
+    }
+    return "if members stay missing, start or replace them, or fix the network to them"
+        + (status.backups() == BackupHealth.NOT_CONFIGURED ? "; then " + ENABLE_BACKUPS : "");
+  }
+
   private String patience() {
-    return status.codedWaits().stream()
-        .findFirst()
-        .map(each -> "wait for " + each.message())
+    return plannedRestart()
+        .map(Triage::advice)
+        .or(
+            () ->
+                status.codedWaits().stream().findFirst().map(each -> "wait for " + each.message()))
         .orElse("wait, and check again: e2d continues automatically");
   }
 

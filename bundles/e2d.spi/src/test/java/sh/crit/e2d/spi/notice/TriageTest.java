@@ -90,7 +90,7 @@ class TriageTest {
     "RUNNING, up single, Healthy, yes, only one member, none",
     "RUNNING, up storeless, Healthy, yes, no backups are configured, snapshot.file",
     "RUNNING, up !backup-failed, Degraded, yes, at risk, fix the backups",
-    "RUNNING, up up down !member-unreachable, Degraded, yes, fewer replicas, replace",
+    "RUNNING, up up down !member-unreachable, Degraded, yes, fewer replicas, if members stay missing",
     "RUNNING, up down down, Possibly unavailable, unknown, at risk, start",
     "RUNNING, up !alarm-nospace, Unavailable, no:, no known risk, alarm-nospace",
     "RUNNING, up !alarm-corrupt, Unavailable, no:, inconsistent, alarm-corrupt",
@@ -143,6 +143,26 @@ class TriageTest {
     Assessment found = Triage.assess(status(NodeStatus.DEGRADED, members + " +restarting"));
     assertFalse(found.writes().startsWith("yes"), found.writes());
     assertFalse(found.action().contains("its message"), found.action());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "!backup-failed, fix the backups",
+    "!store-conflict, [store-conflict]",
+    "!disk-space, as [disk-space]",
+    "!members-missing, if members stay missing",
+    "+other-node, [other-node]",
+    "storeless, [restarting]"
+  })
+  void aPlannedRestartHidesNoOtherProblem(String problem, String action) {
+    String restart = " +restarting !member-unreachable " + problem;
+    for (StatusView node :
+        List.of(
+            status(NodeStatus.RUNNING, "up up down" + restart),
+            status(NodeStatus.DEGRADED, "up up stopped" + restart))) {
+      String found = Triage.assess(node).action();
+      assertTrue(found.contains(action), found);
+    }
   }
 
   @Test

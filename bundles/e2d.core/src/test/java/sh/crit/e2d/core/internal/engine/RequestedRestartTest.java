@@ -58,7 +58,7 @@ class RequestedRestartTest {
 
     assertEquals(
         List.of(
-            "[restarting] etcd on n1 to start after a planned defragmentation; no action is needed"),
+            "[restarting] etcd on n1 to start after a planned defragmentation; this wait needs no action"),
         RequestedRestart.waitsFor(bench.published).stream().map(Notice::line).distinct().toList());
   }
 
