@@ -26,7 +26,6 @@ import sh.crit.e2d.api.service.Monitoring;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -155,12 +154,12 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
 
   @Override
   public List<String> warnings() {
-    return service.warnings();
+    return Notice.messages(notices());
   }
 
   @Override
   public List<Notice> notices() {
-    return WarningCode.MONITORING.all(warnings());
+    return service.notices();
   }
 
   @Override

@@ -20,8 +20,10 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.Monitoring;
+import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
 import sh.crit.e2d.web.internal.alert.AlertCommand;
 import sh.crit.e2d.web.internal.alert.Receiver;
@@ -119,10 +121,11 @@ final class WebService implements Monitoring, AutoCloseable {
     return Stream.concat(plain.stream(), secure.stream());
   }
 
-  List<String> warnings() {
-    return Stream.concat(
-            servers().flatMap(server -> server.problem().stream()), monitor.warnings().stream())
-        .toList();
+  List<Notice> notices() {
+    return Notice.concat(
+        WarningCode.MONITORING.all(servers().flatMap(server -> server.problem().stream()).toList()),
+        WarningCode.MONITORING.all(monitor.warnings()),
+        WarningCode.BACKUP_FAILED.all(monitor.leaderBackupWarning()));
   }
 
   @Override

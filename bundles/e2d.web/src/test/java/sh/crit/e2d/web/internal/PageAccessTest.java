@@ -283,7 +283,7 @@ class PageAccessTest {
       assertEquals(
           200, code(plain(URI.create(second.page().url()).getPort()), "/", "Host: localhost"));
       assertNotEquals(localPort, URI.create(second.page().url()).getPort());
-      assertEquals(List.of(), second.warnings());
+      assertEquals(List.of(), second.notices());
     }
     try (WebService off =
         WebConfigs.start(Map.of("host", ""), dir, new FakeSources(), Optional.empty())) {

@@ -288,13 +288,32 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
 
   /** Only the node that takes the backups may know that they fail. */
   Assessment assessment() {
-    boolean failing =
-        nodes.stream()
-            .map(NodeCard::report)
-            .anyMatch(
-                report -> !report.backupFailure().isEmpty() || !report.backupLate().isEmpty());
+    boolean failing = nodes.stream().anyMatch(ClusterState::reportsFailingBackups);
     return Triage.assess(
         failing ? status.withBackups(StatusView.BackupHealth.FAILING) : status, serves());
+  }
+
+  /**
+   * Tells a follower's status what only the leader's node knows. It repeats no text of that node,
+   * because anybody can be a peer on plain gossip.
+   */
+  Optional<String> leaderBackupWarning() {
+    return leader()
+        .filter(node -> !isCompanion() && !node.self() && reportsFailingBackups(node))
+        .flatMap(
+            node ->
+                status.members().stream()
+                    .map(MemberView::name)
+                    .filter(node.name()::equals)
+                    .findFirst())
+        .map(
+            name ->
+                name
+                    + ", the leader's node, reports that backups are failing; run e2d status there");
+  }
+
+  private static boolean reportsFailingBackups(NodeCard node) {
+    return !node.report().backupFailure().isEmpty() || !node.report().backupLate().isEmpty();
   }
 
   boolean serves() {

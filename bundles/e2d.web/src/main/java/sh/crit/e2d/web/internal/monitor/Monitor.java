@@ -114,6 +114,7 @@ public final class Monitor implements AutoCloseable {
   private Instant since;
   private Optional<BackupMonitor.Summary> summary = Optional.empty();
   private boolean sampled;
+  private volatile Optional<String> leaderBackupWarning = Optional.empty();
   private PlanView plan;
   private long planNanos;
   private WeakReference<Rendered> rendered = new WeakReference<>(null);
@@ -187,6 +188,11 @@ public final class Monitor implements AutoCloseable {
         .toList();
   }
 
+  /** Present on a follower while the leader's node reports failing backups. Any thread. */
+  public Optional<String> leaderBackupWarning() {
+    return leaderBackupWarning;
+  }
+
   /** Returns the time until the next turn. */
   private Duration turn() {
     boolean watched = viewers.any();
@@ -228,7 +234,8 @@ public final class Monitor implements AutoCloseable {
 
   /** Returns the details if a page is open and there is a sample. */
   private Optional<Overview.Details> assess(Appliance appliance, boolean watched) {
-    List<Peer> others = peers.poll(watched || sampled || isAlertPending());
+    List<Peer> others =
+        peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
 
     List<Ailment> ailments = appliance.ailments();
     sampled = sampler.poll(appliance, news(appliance, ailments, others), isUnsettled(), loop::wake);
@@ -238,6 +245,7 @@ public final class Monitor implements AutoCloseable {
       return Optional.empty();
     }
     ClusterState cluster = ClusterState.of(sample.get(), report(sample.get()), others, this::etcd);
+    leaderBackupWarning = cluster.leaderBackupWarning();
     summary =
         sources
             .snapshots()

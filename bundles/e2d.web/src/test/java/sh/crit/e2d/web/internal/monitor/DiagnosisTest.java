@@ -171,6 +171,24 @@ class DiagnosisTest {
   }
 
   @Test
+  void aFollowerWarnsOfTheLeadersBackupsWithoutItsWords() {
+    List<String> warning =
+        List.of("n2, the leader's node, reports that backups are failing; run e2d status there");
+    cluster.own = report("", "no space", "", false);
+    cluster.peer(3, true, NodeStatus.RUNNING, true, report("", "no space", "", false));
+    assertEquals(List.of(), cluster.state().leaderBackupWarning().stream().toList());
+
+    for (NodeReport ofLeader :
+        List.of(report("", "no space", "", false), report("", "", "too old", false))) {
+      cluster.peer(2, true, NodeStatus.RUNNING, true, ofLeader);
+      assertEquals(warning, cluster.state().leaderBackupWarning().stream().toList());
+    }
+
+    cluster.etcd(1, 1, 6, 10);
+    assertEquals(List.of(), cluster.state().leaderBackupWarning().stream().toList());
+  }
+
+  @Test
   void aLearnerIsNoVoterYet() {
     cluster.members.put(3, MemberView.Role.LEARNER);
     cluster.peer(3, true, NodeStatus.LEARNER, true, NodeReport.NONE);
