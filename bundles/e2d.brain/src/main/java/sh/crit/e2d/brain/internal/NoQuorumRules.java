@@ -82,9 +82,6 @@ final class NoQuorumRules {
 
   /** A node that has no answer from its etcd cannot say that the quorum is lost. */
   private static Optional<Decision> awaitAnswer(RuleContext context) {
-    if (isStarting(context)) {
-      return Optional.empty();
-    }
     if (context.clusterFact().isPending()) {
       return Optional.of(
           new DecisionBuilder(context, Situation.NONE)
@@ -92,6 +89,9 @@ final class NoQuorumRules {
                   NodeStatus.STARTING,
                   "etcd is running, and e2d has not checked it yet",
                   List.of(WaitingState.MOMENT.of("etcd to answer"))));
+    }
+    if (isStarting(context)) {
+      return Optional.empty();
     }
     DecisionBuilder builder = new DecisionBuilder(context, Situation.NO_QUORUM);
     String problem = context.clusterFact().problem();
