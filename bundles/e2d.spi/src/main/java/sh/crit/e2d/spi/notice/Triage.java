@@ -154,6 +154,9 @@ public final class Triage {
           ? "at risk in a failover: this copy may lack the primary's latest writes"
           : "no known risk: this cluster replicates its primary";
     }
+    if (backupHealth() == BackupHealth.PENDING && isFollower()) {
+      return "intact; " + backups() + ", but the leader's node may";
+    }
     if (backupHealth() != BackupHealth.OK) {
       return "intact, but at risk if all members are lost: " + backups();
     }
@@ -420,6 +423,11 @@ public final class Triage {
     return status.companion().isEmpty()
         && status.etcdPid() == 0
         && status.members().stream().anyMatch(this::isLocal);
+  }
+
+  /** A follower's node reads the backup store only every few minutes. */
+  private boolean isFollower() {
+    return status.companion().isEmpty() && !List.of("", status.node()).contains(status.leader());
   }
 
   private boolean isLocal(MemberView member) {

@@ -39,7 +39,7 @@ class TriageTest {
             .filter(List.of("up", "down", "stopped", "paused")::contains)
             .map(TriageTest::member)
             .toList(),
-        "",
+        words.contains("follower") ? "n2" : "n1",
         "",
         empty || words.contains("stopped") ? 0 : 1,
         false,
@@ -61,7 +61,11 @@ class TriageTest {
         Optional.of(CompanionView.NO_RECORDER).filter(any -> words.contains("companion")),
         notices(words, "+"),
         warnings,
-        words.contains("storeless") ? BackupHealth.NOT_CONFIGURED : BackupHealth.OK);
+        words.contains("storeless") ? BackupHealth.NOT_CONFIGURED : backups(words));
+  }
+
+  private static BackupHealth backups(List<String> words) {
+    return words.contains("pending") ? BackupHealth.PENDING : BackupHealth.OK;
   }
 
   private static List<Notice> notices(List<String> words, String mark) {
@@ -89,6 +93,9 @@ class TriageTest {
     "RUNNING, up, Healthy, yes, no known risk, none",
     "RUNNING, up single, Healthy, yes, only one member, none",
     "RUNNING, up storeless, Healthy, yes, no backups are configured, snapshot.file",
+    "RUNNING, up pending, Healthy, yes, at risk, none",
+    "RUNNING, up pending follower, Healthy, yes, intact; this node knows no backup, none",
+    "RUNNING, up pending follower !backup-failed, Degraded, yes, at risk, fix the backups",
     "RUNNING, up !backup-failed, Degraded, yes, at risk, fix the backups",
     "RUNNING, up up down !member-unreachable, Degraded, yes, fewer replicas, if members stay missing",
     "RUNNING, up down down, Possibly unavailable, unknown, at risk, start",
