@@ -70,7 +70,9 @@ public final class HumanText {
   /** The time with its age, which does not suit a text that is hashed or compared. */
   public static String time(Instant time, Instant now) {
     long age = now.getEpochSecond() - time.getEpochSecond();
-    return time(time) + (age < 0 ? " (in " + seconds(-age) + ")" : " (" + seconds(age) + " ago)");
+    // A time that was read just after now is not in the future.
+    return time(time)
+        + (age < -1 ? " (in " + seconds(-age) + ")" : " (" + seconds(Math.max(0, age)) + " ago)");
   }
 
   /** Removes the fractions of a second from the times in a sentence. */

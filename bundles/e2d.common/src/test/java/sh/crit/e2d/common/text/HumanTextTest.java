@@ -38,6 +38,7 @@ class HumanTextTest {
     assertEquals("2026-12-27T05:30:00Z (0 s ago)", HumanText.time(time, time.minusMillis(1)));
     assertEquals(
         "2026-12-27T05:30:00Z (in 89 days)", HumanText.time(time, time.minus(Duration.ofDays(89))));
+    assertEquals("2026-12-27T05:30:00Z (0 s ago)", HumanText.time(time, time.minusSeconds(1)));
   }
 
   @Test

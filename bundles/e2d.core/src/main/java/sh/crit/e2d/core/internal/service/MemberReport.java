@@ -168,9 +168,9 @@ public final class MemberReport {
                 + HumanText.count(voters.size(), "voter answers", "voters answer")
                 + "; "
                 + (cutOff
-                    ? "the cluster has a quorum, but this machine does not reach them. One of"
-                        + " them may be shutting down; if this persists, check firewalls and how"
-                        + " this machine resolves their names"
+                    ? "the cluster had a quorum a moment ago, but this machine does not reach"
+                        + " them. One of them may be shutting down; if this persists, check"
+                        + " firewalls and how this machine resolves their names"
                     : ClusterSpec.tolerance(answering, voters.size())));
   }
 }

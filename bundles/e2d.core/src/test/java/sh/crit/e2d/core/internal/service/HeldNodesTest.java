@@ -78,7 +78,7 @@ class HeldNodesTest {
     bench.etcds.answering = Set.of(1L);
 
     String warning = String.join("", laterWarnings(() -> {}));
-    assertTrue(warning.contains("the cluster has a quorum, but this machine"), warning);
+    assertTrue(warning.contains("had a quorum a moment ago, but this machine"), warning);
     assertFalse(warning.contains("clients cannot write"), warning);
     // An etcd that shuts down looks the same: it refuses clients, but still votes.
     assertTrue(warning.contains("may be shutting down; if this persists, check"), warning);

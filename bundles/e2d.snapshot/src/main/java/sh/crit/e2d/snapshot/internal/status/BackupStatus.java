@@ -299,12 +299,13 @@ public final class BackupStatus {
   }
 
   private String age(Instant now) {
-    return newest == null
-        ? "; no backup is known"
-        : "; the newest is "
-            + HumanText.seconds(
-                60 * Math.max(0, MINUTES.between(Instant.parse(newest.time()), now)))
-            + " old";
+    if (newest == null) {
+      return "; no backup is known";
+    }
+    long minutes = MINUTES.between(Instant.parse(newest.time()), now);
+    return "; the newest is "
+        + (minutes < 1 ? "less than a minute" : HumanText.seconds(60 * minutes))
+        + " old";
   }
 
   /** Does the work, and records in the status whether it failed. */

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.Notice;
 
-/** What a new cluster says before it has a backup. */
+/** What a new cluster says before and just after its first backup. */
 class FirstBackupTest {
 
   @Test
@@ -25,5 +27,20 @@ class FirstBackupTest {
     assertEquals(
         List.of("changes between backups are not stored: " + BackupState.FIRST_BACKUP_AWAITED),
         Notice.messages(status.notices(Instant.EPOCH, false)));
+  }
+
+  @Test
+  void theAgeOfARecentBackupIsNotRoundedToZero() {
+    Instant now = Instant.EPOCH.plusSeconds(53);
+    BackupStatus status =
+        new BackupStatus("file:///b", Duration.ofHours(1), false, InstantSource.fixed(now));
+    String made = Instant.EPOCH.toString();
+    BackupView first = new BackupView("1", "", made, 1, 1, 1, "", "", "", "", "", "", "", "", "");
+    status.looked(first, Optional.empty(), List.of());
+    status.tried(BackupStatus.Topic.BACKUP, "no space");
+
+    assertEquals(
+        List.of("the last backup failed: no space; the newest is less than a minute old"),
+        Notice.messages(status.notices(now, false)));
   }
 }
