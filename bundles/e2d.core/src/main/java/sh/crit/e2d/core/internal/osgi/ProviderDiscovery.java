@@ -40,6 +40,9 @@ final class ProviderDiscovery implements Discovery {
   private static final int CONNECT_MILLIS = 1_000;
   static final String STATIC = "static";
 
+  /** How long a provider may take to register after a change of the configuration or a bundle. */
+  private static final Duration REGISTRATION = Duration.ofSeconds(5);
+
   private final ProviderRegistry providers = new ProviderRegistry();
   private final LongSupplier nanos;
   private final DoubleSupplier chance;
@@ -256,7 +259,8 @@ final class ProviderDiscovery implements Discovery {
     ProviderState now = current.get();
     String type = now.selection().type();
     if (providers.newest(type).isEmpty()) {
-      return List.of(missing(type));
+      boolean overdue = nanos.getAsLong() - now.sinceNanos() >= REGISTRATION.toNanos();
+      return overdue ? List.of(missing(type)) : List.of();
     }
     return DiscoveryWarnings.of(now, nanos.getAsLong(), told.get(), heard.get());
   }

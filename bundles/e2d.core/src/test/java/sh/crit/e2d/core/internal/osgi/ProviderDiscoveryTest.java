@@ -190,6 +190,13 @@ class ProviderDiscoveryTest {
   }
 
   @Test
+  void warnsOfAMissingProviderOnlyAfterItHadTimeToRegister() {
+    assertEquals(List.of(), providers.warnings());
+    nanos += 5_000_000_000L;
+    assertEquals(List.of(refusal().getMessage()), providers.warnings());
+  }
+
+  @Test
   void operatorIsAnsweredDuringAPause() {
     providers.add("cloud", cloud);
     refusal();
