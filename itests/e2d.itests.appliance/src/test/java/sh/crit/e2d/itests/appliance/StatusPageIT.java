@@ -188,6 +188,8 @@ class StatusPageIT {
     await().atMost(Node.PATIENCE).until(() -> browser.text("#offline").isEmpty());
 
     browser.driver.navigate().refresh();
+    browser.awaitText("#events", "Healthy");
+    browser.element("#kind option[value=state]").click();
     browser.awaitText("#events", "is unreachable");
     browser.element("#kind option[value=order]").click();
     browser.awaitText("#events", "pause → done");
