@@ -82,7 +82,7 @@ final class NoQuorumRules {
 
   /** A node that has no answer from its etcd cannot say that the quorum is lost. */
   private static Optional<Decision> awaitAnswer(RuleContext context) {
-    if (context.clusterFact().isPending()) {
+    if (context.clusterFact().isPending() || isJustAdopted(context)) {
       return Optional.of(
           new DecisionBuilder(context, Situation.NONE)
               .wait(
@@ -121,6 +121,16 @@ final class NoQuorumRules {
 
   private static boolean isStarting(RuleContext context) {
     return context.nowNanos() - context.etcd().process().sinceNanos() < STARTING_NANOS;
+  }
+
+  /**
+   * An etcd from before a restart of e2d probably serves, while a busy node may need several
+   * attempts to read it and to hear its peers.
+   */
+  private static boolean isJustAdopted(RuleContext context) {
+    return isStarting(context)
+        && context.etcd().process().adopted()
+        && !context.seen().peers().signs().startedFirst();
   }
 
   private static Decision awaitQuorum(RuleContext context) {

@@ -223,7 +223,9 @@ final class Facts {
     switch (state) {
       case "runs" -> {
         Duration since = words.accept("for") ? Terms.duration(words) : Duration.ofMinutes(1);
-        process = new EtcdProcessState(true, 4711, false, before(since), Optional.empty());
+        process =
+            new EtcdProcessState(
+                true, 4711, words.accept("adopted"), before(since), Optional.empty());
       }
       case "awaits-peers" ->
           progress = new Vitals.Progress(4711, 60_000, 60_000, false, true, -1, -1);
