@@ -82,7 +82,7 @@ final class NoQuorumRules {
 
   /** A node that has no answer from its etcd cannot say that the quorum is lost. */
   private static Optional<Decision> awaitAnswer(RuleContext context) {
-    if (context.clusterFact().isPending() || isJustAdopted(context)) {
+    if (context.clusterFact().isPending() || isAdoptedWithin(context, STARTING_NANOS)) {
       return Optional.of(
           new DecisionBuilder(context, Situation.NONE)
               .wait(
@@ -127,8 +127,8 @@ final class NoQuorumRules {
    * An etcd from before a restart of e2d probably serves, while a busy node may need several
    * attempts to read it and to hear its peers.
    */
-  private static boolean isJustAdopted(RuleContext context) {
-    return isStarting(context)
+  private static boolean isAdoptedWithin(RuleContext context, long nanos) {
+    return context.nowNanos() - context.etcd().process().sinceNanos() < nanos
         && context.etcd().process().adopted()
         && !context.seen().peers().signs().startedFirst();
   }
@@ -159,10 +159,15 @@ final class NoQuorumRules {
         waiting, young || missing.isEmpty() ? List.of() : context.goneMachines().doubts());
   }
 
-  /** While a majority is present, a late answer is no evidence that the quorum is lost. */
+  /**
+   * A late answer is no evidence that the quorum is lost while a majority is present, or while a
+   * restarted e2d may be too busy to hear it, unless etcd itself says that it has no leader.
+   */
   private static boolean isUnanswered(RuleContext context) {
+    boolean leaderless = context.etcd().isReached() && context.etcd().leaderId() == 0;
     return LATE.matcher(context.clusterFact().problem()).find()
-        && DataMembers.of(context).majorityHere()
+        && (DataMembers.of(context).majorityHere()
+            || (isAdoptedWithin(context, BOOTING_NANOS) && !leaderless))
         && !isLearner(context);
   }
 
