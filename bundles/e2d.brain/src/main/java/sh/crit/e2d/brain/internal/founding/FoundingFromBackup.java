@@ -2,6 +2,7 @@ package sh.crit.e2d.brain.internal.founding;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.BackupState;
@@ -210,7 +211,15 @@ public final class FoundingFromBackup {
                 new DecisionBuilder(context, situation(context, true))
                     .step(
                         NodeStatus.RUNNING,
-                        "the cluster was restored from backup " + b.backup(),
+                        markReason(context, b),
                         new Step.MarkRestored(cluster, b)));
+  }
+
+  /** Each later leader repeats the step, and must not announce the old restore as a new one. */
+  private static String markReason(RuleContext context, Ballot ballot) {
+    long age = context.nowNanos() - context.etcd().process().sinceNanos();
+    return context.memory().foundedHere() && age < TimeUnit.MINUTES.toNanos(1)
+        ? "the cluster was restored from backup " + ballot.backup()
+        : "etcd has a quorum; as the leader, this node checks e2d's own keys";
   }
 }
