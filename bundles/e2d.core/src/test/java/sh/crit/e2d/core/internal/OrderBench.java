@@ -268,6 +268,12 @@ public final class OrderBench {
     return service(engine());
   }
 
+  /** Makes the engine of the last service decide again. */
+  public void observeAgain() {
+    latest.providersChanged();
+    scheduler.run();
+  }
+
   public ApplianceService service(Engine engine) {
     DiscoveryView nobody = new DiscoveryView("static", List.of(), List.of(), List.of(), "", 1);
     OrderService orders = new OrderService(parts(), engine, OrderWait.REAL);

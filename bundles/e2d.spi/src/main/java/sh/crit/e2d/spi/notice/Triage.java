@@ -154,6 +154,9 @@ public final class Triage {
           ? "at risk in a failover: this copy may lack the primary's latest writes"
           : "no known risk: this cluster replicates its primary";
     }
+    if (isLeaderSilent() && status.backups() != BackupHealth.NOT_CONFIGURED) {
+      return "intact, but at risk if all members are lost: the leader's e2d, which backs up new writes, is unreachable";
+    }
     if (backupHealth() == BackupHealth.PENDING && isFollower()) {
       return "intact; " + backups() + ", but the leader's node may";
     }
@@ -291,6 +294,10 @@ public final class Triage {
     if (warns(WarningCode.STORE_CONFLICT)) {
       return "follow the warning [store-conflict] in e2d status, and check for a second cluster (split brain)";
     }
+    Optional<Notice> silent = warning(WarningCode.NODE_SILENT);
+    if (silent.isPresent()) {
+      return silent.get().line();
+    }
     if (backupHealth() == BackupHealth.FAILING) {
       return "fix the backups; e2d status and e2d snapshot status show the error";
     }
@@ -377,6 +384,7 @@ public final class Triage {
             WarningCode.CERTIFICATE,
             WarningCode.CLIENT_CERTIFICATE,
             WarningCode.NODE_INACTIVE,
+            WarningCode.NODE_SILENT,
             WarningCode.STANDBY_REPLICATION,
             WarningCode.TASK_FAILED,
             WarningCode.FILES_MISSING);
@@ -430,12 +438,25 @@ public final class Triage {
     return status.companion().isEmpty() && !List.of("", status.node()).contains(status.leader());
   }
 
+  /** A member has no administrative state if its node was not heard. */
+  private boolean isLeaderSilent() {
+    return warns(WarningCode.NODE_SILENT)
+        && status.members().stream()
+            .anyMatch(each -> each.name().equals(status.leader()) && each.stance().isEmpty());
+  }
+
   private boolean isLocal(MemberView member) {
     return member.name().equals(status.node());
   }
 
   private boolean is(StandbyView.Role role) {
     return status.standby().filter(part -> part.role() == role).isPresent();
+  }
+
+  private Optional<Notice> warning(WarningCode code) {
+    return status.codedWarnings().stream()
+        .filter(each -> each.code().equals(code.code()))
+        .findFirst();
   }
 
   private boolean warns(WarningCode... codes) {

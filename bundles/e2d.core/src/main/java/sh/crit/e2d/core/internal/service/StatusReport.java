@@ -84,8 +84,7 @@ final class StatusReport {
     Decision decision = snapshot.decision();
     AdminStates adminStates = adminStates(snapshot);
     List<Notice> waits = waits(decision, adminStates);
-    List<Notice> warnings =
-        warnings(snapshot, adminStates, MemberReport.unreachable(members, cutOff), alarms);
+    List<Notice> warnings = warnings(snapshot, adminStates, members, cutOff, alarms);
     return new StatusView(
             snapshot.seen().self().name(),
             stopping ? NodeStatus.STOPPING : decision.status(),
@@ -220,7 +219,8 @@ final class StatusReport {
   private List<Notice> warnings(
       EngineState snapshot,
       AdminStates adminStates,
-      Optional<String> unreachable,
+      List<MemberView> members,
+      boolean cutOff,
       List<Notice> alarms) {
     Instant now = parts.scheduler().wallClock();
     List<Notice> warnings =
@@ -229,7 +229,8 @@ final class StatusReport {
             WarningCode.ADDRESS_CHANGED.all(PeerAddressCheck.problem(snapshot.seen())),
             WarningCode.MEMBERS_MISSING.all(
                 snapshot.seen().cluster().value().flatMap(this::reducedTolerance)),
-            WarningCode.MEMBER_UNREACHABLE.all(unreachable),
+            WarningCode.MEMBER_UNREACHABLE.all(MemberReport.unreachable(members, cutOff)),
+            WarningCode.NODE_SILENT.all(SilentNodes.warnings(snapshot, members)),
             WarningCode.ZONE_IMBALANCE.all(
                 Brain.crowdedZone(engine.config().spec(), snapshot.seen(), snapshot.atNanos())),
             WarningCode.DATA_REPAIRED.all(healedData(engine.explanations(Integer.MAX_VALUE), now)),

@@ -72,6 +72,26 @@ class HeldNodesTest {
     return bench.service().status().warnings().stream().filter(w -> w.contains(part)).toList();
   }
 
+  @Test
+  void aMemberWhoseE2dIsGoneIsReportedOnceThisNodeHasListenedForIt() {
+    heard(2, LONG_AGO, Optional.of(Stance.ACTIVE));
+    assertEquals(List.of(), warnings("e2d on"));
+
+    ApplianceService service = bench.service();
+    bench.scheduler.pass(Duration.ofSeconds(20));
+    // An earlier version sends no administrative state, and a restart takes a few seconds.
+    heard(3, Duration.ofSeconds(10), Optional.empty());
+    bench.observeAgain();
+
+    var status = service.status();
+    assertEquals(
+        List.of("e2d on n2 is unreachable"),
+        status.codedWarnings().stream()
+            .filter(each -> each.code().equals("node-silent"))
+            .map(each -> each.message().split(",", 2)[0])
+            .toList());
+  }
+
   /** Its own view is bad then, and not the cluster. */
   @Test
   void aNodeThatReachesNobodySaysSo() throws E2dException {

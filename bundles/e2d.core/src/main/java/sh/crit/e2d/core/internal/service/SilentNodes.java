@@ -1,0 +1,49 @@
+package sh.crit.e2d.core.internal.service;
+
+import java.time.Duration;
+import java.util.List;
+import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.api.model.MemberUrls;
+import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.core.internal.engine.EngineState;
+
+/** Finds members whose etcd answers while their e2d does not. */
+final class SilentNodes {
+  /** Longer than a restart of e2d by systemd. */
+  private static final long GRACE_NANOS = Duration.ofSeconds(15).toNanos();
+
+  private SilentNodes() {}
+
+  /** One warning for each such member. A node that has just started has not heard everyone yet. */
+  static List<String> warnings(EngineState snapshot, List<MemberView> members) {
+    if (snapshot.atNanos() - snapshot.decision().memory().startedNanos() < GRACE_NANOS) {
+      return List.of();
+    }
+    List<NodeInfo> heard =
+        snapshot.seen().peers().sightings().stream()
+            .filter(sighting -> snapshot.atNanos() - sighting.heardNanos() < GRACE_NANOS)
+            .map(PeerSighting::info)
+            .toList();
+    return members.stream()
+        .filter(member -> member.answers() && member.stance().isEmpty())
+        .filter(member -> !isAt(member, snapshot.seen().self().peerUrl()))
+        .filter(member -> heard.stream().noneMatch(node -> runs(node, member)))
+        .map(
+            member ->
+                "e2d on "
+                    + member.name()
+                    + " is unreachable, although its etcd is running; start e2d there, or fix the"
+                    + " network to its gossip port")
+        .toList();
+  }
+
+  private static boolean runs(NodeInfo node, MemberView member) {
+    return isAt(member, node.peerUrl()) || HexId.format(node.data().memberId()).equals(member.id());
+  }
+
+  private static boolean isAt(MemberView member, String peerUrl) {
+    return MemberUrls.contain(List.of(member.peerUrl()), peerUrl);
+  }
+}
