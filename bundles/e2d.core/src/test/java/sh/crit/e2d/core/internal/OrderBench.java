@@ -27,6 +27,7 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
@@ -85,6 +86,7 @@ public final class OrderBench {
   public boolean defragmenting = true;
   public String maintenanceWindow = "";
   public List<CertificateView> certificates = List.of();
+  public Optional<StandbyView> standby = Optional.empty();
   public List<String> warnings = List.of();
 
   /** The scheme of the node's URLs. The cluster may use another. */
@@ -286,7 +288,7 @@ public final class OrderBench {
         () -> nobody,
         Optional::empty,
         () -> certificates,
-        Optional::empty,
+        () -> standby,
         () -> {});
   }
 

@@ -100,14 +100,14 @@ public final class Triage {
               POSSIBLY_UNAVAILABLE, "unknown: e2d cannot query etcd, which may still serve clients")
           : new Access(UNAVAILABLE, outage());
     }
+    if (is(StandbyView.Role.STANDBY)) {
+      return new Access(
+          READ_ONLY, "no: a standby serves only reads, and clients write to its primary");
+    }
     if (isMajorityUnreachable()) {
       return new Access(
           POSSIBLY_UNAVAILABLE,
           "unknown: there was a quorum a moment ago, but most members are unreachable from here");
-    }
-    if (is(StandbyView.Role.STANDBY)) {
-      return new Access(
-          READ_ONLY, "no: a standby serves only reads, and clients write to its primary");
     }
     if (!servesLocally()) {
       return new Access(
@@ -144,15 +144,15 @@ public final class Triage {
     if (isFenced()) {
       return "intact, but it lacks the writes that the new primary has accepted";
     }
+    if (is(StandbyView.Role.STANDBY)) {
+      return !quorum || warns(WarningCode.STANDBY_REPLICATION)
+          ? "at risk in a failover: this copy may lack the primary's latest writes"
+          : "no known risk: this cluster replicates its primary";
+    }
     if (!quorum || isMajorityUnreachable()) {
       return waits(WaitingState.RESTART) && status.requiredClusterSize() == 1
           ? "intact, but on only one member"
           : dataWithoutQuorum() + "; " + backups();
-    }
-    if (is(StandbyView.Role.STANDBY)) {
-      return warns(WarningCode.STANDBY_REPLICATION)
-          ? "at risk in a failover: this copy may lack the primary's latest writes"
-          : "no known risk: this cluster replicates its primary";
     }
     if (isLeaderSilent() && status.backups() != BackupHealth.NOT_CONFIGURED) {
       return "intact, but at risk if all members are lost: the leader's e2d, which backs up new writes, is unreachable";

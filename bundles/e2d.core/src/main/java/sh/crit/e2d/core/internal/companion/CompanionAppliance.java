@@ -179,7 +179,7 @@ public final class CompanionAppliance implements Appliance {
   private List<Notice> warnings(Round last) {
     return Notice.concat(
         last.view().warnings(),
-        WarningCode.MEMBER_UNREACHABLE.all(MemberReport.unreachable(last.members(), false)),
+        WarningCode.MEMBER_UNREACHABLE.all(MemberReport.unreachable(last.members(), false, false)),
         last.view().alarms(),
         WarningCode.DATABASE_SPACE.all(
             space().filter(SpaceView::nearlyFull).map(CompanionAppliance::nearlyFull)),

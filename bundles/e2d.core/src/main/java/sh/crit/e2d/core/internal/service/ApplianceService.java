@@ -118,7 +118,9 @@ public final class ApplianceService implements ClusterManager {
             backups,
             certificates,
             reconciler,
-            orders.updates());
+            orders.updates(),
+            () ->
+                standby.get().filter(part -> part.role() == StandbyView.Role.STANDBY).isPresent());
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
     this.discovery = discovery;
     this.standby = standby;

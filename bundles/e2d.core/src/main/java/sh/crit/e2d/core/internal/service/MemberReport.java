@@ -142,7 +142,8 @@ public final class MemberReport {
   }
 
   /** Members that do not answer still count for the quorum. */
-  public static Optional<String> unreachable(List<MemberView> members, boolean cutOff) {
+  public static Optional<String> unreachable(
+      List<MemberView> members, boolean cutOff, boolean standby) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
     List<MemberView> silent =
@@ -167,10 +168,19 @@ public final class MemberReport {
                 + " of "
                 + HumanText.count(voters.size(), "voter answers", "voters answer")
                 + "; "
-                + (cutOff
-                    ? "the cluster had a quorum a moment ago, but this machine does not reach"
-                        + " them. One of them may be shutting down; if this persists, check"
-                        + " firewalls and how this machine resolves their names"
-                    : ClusterSpec.tolerance(answering, voters.size())));
+                + consequence(answering, voters.size(), cutOff, standby));
+  }
+
+  /** On a standby, e2d serves the client port, so silence there says nothing about the quorum. */
+  private static String consequence(long answering, long voters, boolean cutOff, boolean standby) {
+    if (standby) {
+      return "a standby's member does not answer without its e2d, although its etcd may still"
+          + " vote; make sure that e2d runs there";
+    }
+    return cutOff
+        ? "the cluster had a quorum a moment ago, but this machine does not reach them. One of"
+            + " them may be shutting down; if this persists, check firewalls and how this machine"
+            + " resolves their names"
+        : ClusterSpec.tolerance(answering, voters);
   }
 }

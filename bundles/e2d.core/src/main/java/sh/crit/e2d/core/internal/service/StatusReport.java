@@ -6,6 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.ClusterReading;
@@ -43,6 +44,7 @@ final class StatusReport {
   private final Supplier<List<CertificateView>> certificates;
   private final ConfigReconciler reconciler;
   private final PodUpdates updates;
+  private final BooleanSupplier standby;
 
   StatusReport(
       EngineParts parts,
@@ -51,7 +53,9 @@ final class StatusReport {
       BackupReport backups,
       Supplier<List<CertificateView>> certificates,
       ConfigReconciler reconciler,
-      PodUpdates updates) {
+      PodUpdates updates,
+      BooleanSupplier standby) {
+    this.standby = standby;
     this.updates = updates;
     this.reconciler = reconciler;
     this.parts = parts;
@@ -229,7 +233,8 @@ final class StatusReport {
             WarningCode.ADDRESS_CHANGED.all(PeerAddressCheck.problem(snapshot.seen())),
             WarningCode.MEMBERS_MISSING.all(
                 snapshot.seen().cluster().value().flatMap(this::reducedTolerance)),
-            WarningCode.MEMBER_UNREACHABLE.all(MemberReport.unreachable(members, cutOff)),
+            WarningCode.MEMBER_UNREACHABLE.all(
+                MemberReport.unreachable(members, cutOff, standby.getAsBoolean())),
             WarningCode.NODE_SILENT.all(SilentNodes.warnings(snapshot, members)),
             WarningCode.ZONE_IMBALANCE.all(
                 Brain.crowdedZone(engine.config().spec(), snapshot.seen(), snapshot.atNanos())),

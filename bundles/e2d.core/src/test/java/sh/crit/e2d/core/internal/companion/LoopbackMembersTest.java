@@ -44,7 +44,8 @@ class LoopbackMembersTest {
         List.of(others, MemberView.Status.HEALTHY, others),
         members.stream().map(MemberView::status).toList());
     assertEquals(
-        others == MemberView.Status.UNKNOWN, MemberReport.unreachable(members, false).isEmpty());
+        others == MemberView.Status.UNKNOWN,
+        MemberReport.unreachable(members, false, false).isEmpty());
     assertEquals("https://m2:2380", view.peerUrl());
     assertEquals(List.of(), Notice.messages(view.warnings()));
   }

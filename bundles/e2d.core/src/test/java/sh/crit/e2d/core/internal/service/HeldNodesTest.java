@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
@@ -111,6 +112,16 @@ class HeldNodesTest {
 
     String warning = warnings("not answering: n2").get(0);
     assertTrue(warning.endsWith("clients cannot write if the others are down"), warning);
+  }
+
+  @Test
+  void silentMembersOfAStandbyMayStillVote() {
+    bench.standby = Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", ""));
+    bench.etcds.answering = Set.of(1L);
+
+    String warning = String.join("", laterWarnings(() -> {}));
+    assertTrue(warning.contains("may still vote; make sure that e2d runs there"), warning);
+    assertFalse(warning.contains("firewalls"), warning);
   }
 
   /** The warnings when etcd has run for a while, and something has changed since the last round. */

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Triage;
@@ -272,14 +273,24 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     return where(node -> node.role().equals(NodeCard.LEADER)).stream().findFirst();
   }
 
-  /** A voter that this node does not reach may serve all the same; then its own node says so. */
+  /**
+   * A voter that this node does not reach may serve all the same; then its own node says so. On a
+   * standby, a voter without e2d does neither, so only a quorum's list of members tells.
+   */
   boolean hasMajority() {
+    if (isStandby() && status.state() == NodeStatus.RUNNING && !status.members().isEmpty()) {
+      return true;
+    }
     List<NodeCard> alive = where(node -> node.isVoter() && mayServe(node));
     return alive.size() * 2 > where(NodeCard::isVoter).size();
   }
 
   private static boolean mayServe(NodeCard node) {
     return node.answers() || node.state() == NodeStatus.RUNNING || node.isUnchecked();
+  }
+
+  boolean isStandby() {
+    return status.standby().filter(part -> part.role() == StandbyView.Role.STANDBY).isPresent();
   }
 
   boolean isCompanion() {

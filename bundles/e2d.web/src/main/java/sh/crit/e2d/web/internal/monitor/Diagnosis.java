@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.waiting.WaitingState;
 
@@ -97,7 +96,10 @@ final class Diagnosis {
     long spare = voters.stream().filter(NodeCard::answers).count() - (voters.size() / 2 + 1);
     return switch (Long.signum(spare)) {
       case 1 -> spare + " more may fail";
-      case 0 -> "one more failure stops all writes";
+      case 0 ->
+          cluster.isStandby()
+              ? "one more failure may stop the replication"
+              : "one more failure stops all writes";
       default -> "the quorum is in doubt";
     };
   }
@@ -127,9 +129,7 @@ final class Diagnosis {
         voters.size() == 1
             ? "the only member, " + leader() + ", is up"
             : "all " + voters.size() + " members are up, and " + leader() + " is the leader";
-    boolean standby =
-        status.standby().filter(s -> s.role() == StandbyView.Role.STANDBY).isPresent();
-    return Headline.fine(standby ? serving + "; this is a read-only standby" : serving);
+    return Headline.fine(cluster.isStandby() ? serving + "; this is a read-only standby" : serving);
   }
 
   /** The figures are in the advice, because the sentence must not change each second. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
@@ -14,6 +15,7 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StandbyView;
 
 class DiagnosisTest {
   private final SampleCluster cluster = new SampleCluster();
@@ -115,6 +117,21 @@ class DiagnosisTest {
     cluster.etcds.put(3, cluster.etcds.get(1));
 
     assertEquals("member-lost n3", new Diagnosis(cluster.state()).headline().cause());
+  }
+
+  @Test
+  void aStandbyKeepsItsQuorumWhenOnlyE2dIsDown() {
+    cluster.standby = Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", ""));
+    cluster.etcd(1, 1, 6, 10);
+    cluster.lose(2);
+    assertEquals(
+        "Read-only: n2 is unreachable; n1 is the leader, and one more failure may stop the replication.",
+        new Diagnosis(cluster.state()).headline().text());
+
+    cluster.lose(3);
+    assertEquals("member-lost n2,n3", new Diagnosis(cluster.state()).headline().cause());
+    cluster.state = NodeStatus.DEGRADED;
+    assertEquals("no-quorum", new Diagnosis(cluster.state()).headline().cause());
   }
 
   @Test

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.web.internal.FakeSources;
@@ -26,6 +27,7 @@ final class SampleCluster {
   NodeReport own = NodeReport.NONE;
   List<String> warnings = List.of();
   List<String> alarms = List.of();
+  Optional<StandbyView> standby = Optional.empty();
   long revision = 10;
   List<Ailment> ailments = List.of();
 
@@ -136,7 +138,7 @@ final class SampleCluster {
             Stream.concat(alarms.stream(), warnings.stream()).toList(),
             alarms);
     return ClusterState.of(
-        new Sampler.Sample(status, listed).with(ailments),
+        new Sampler.Sample(status.with(standby), listed).with(ailments),
         own,
         List.copyOf(peers.values()),
         url -> Optional.ofNullable(etcds.get(url.charAt("http://127.0.0.".length()) - '0')));
