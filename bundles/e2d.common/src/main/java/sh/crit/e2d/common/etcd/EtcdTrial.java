@@ -26,6 +26,9 @@ public final class EtcdTrial {
   private static final int QUOTED = 300;
   private static final String LOCAL = "://127.0.0.1:";
 
+  /** etcd 3.7 logs that it serves clients just before it checks its cipher suites. */
+  private static final Duration GRACE = Duration.ofMillis(500);
+
   /** No directory can be created there, so a start ends before it uses anything. */
   private static final Path NOWHERE = Path.of("/proc/e2d");
 
@@ -186,7 +189,7 @@ public final class EtcdTrial {
     }
     ChildEnvironment.isolate(builder);
     Process process = builder.start();
-    ProgramOutput said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, EtcdTrial::isDecided);
+    ProgramOutput said = ProgramOutput.of(process, TIMEOUT, MAX_BYTES, EtcdTrial::isDecided, GRACE);
     // It was killed, and must not write any more when its directory is deleted.
     process.waitFor();
     return complaint(said)

@@ -21,29 +21,39 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
   /** Reads the output of a process, which does not outlive this call. */
   public static ProgramOutput of(Process process, Duration timeout, int mostBytes)
       throws IOException, InterruptedException {
-    return of(process, timeout, mostBytes, text -> false);
+    return of(process, timeout, mostBytes, text -> false, Duration.ZERO);
   }
 
   /**
    * The same, until it has printed enough.
    *
    * @param enough gets all that was printed so far
+   * @param grace how long the output is still read after that, unless the process ends
    */
   public static ProgramOutput of(
-      Process process, Duration timeout, int mostBytes, Predicate<CharSequence> enough)
+      Process process,
+      Duration timeout,
+      int mostBytes,
+      Predicate<CharSequence> enough,
+      Duration grace)
       throws IOException, InterruptedException {
-    long begin = System.nanoTime();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    boolean satisfied = false;
     StringBuilder text = new StringBuilder();
     try (InputStream output = process.getInputStream()) {
       while (true) {
         // Before the last look, because this thread may stand still while the program answers.
-        boolean late = System.nanoTime() - begin > timeout.toNanos();
+        boolean late = System.nanoTime() - deadline > 0;
         boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         // Reads only what is there: a grandchild may keep the pipe open forever.
         int there = Math.min(output.available(), mostBytes - text.length());
         text.append(new String(output.readNBytes(there), StandardCharsets.ISO_8859_1));
-        if (ended || text.length() >= mostBytes || late || (there > 0 && enough.test(text))) {
+        if (ended || text.length() >= mostBytes || late) {
           return new ProgramOutput(text.toString(), ended, ended ? process.exitValue() : -1);
+        }
+        if (!satisfied && there > 0 && enough.test(text)) {
+          satisfied = true;
+          deadline = System.nanoTime() + grace.toNanos();
         }
       }
     } finally {
