@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,7 @@ func judge(log *zap.Logger, history string, dataDirs []string) error {
 		return errors.New("the watches have got no event, so there is nothing to check")
 	}
 
+	dropLostTxns(persisted, reports)
 	config := validate.Config{ExpectRevisionUnique: detail.ExpectUniqueRevision}
 	result := validate.ValidateAndReturnVisualize(log, config, append(reports, own), persisted, searchLimit)
 	return errors.Join(
@@ -103,6 +105,37 @@ func period(revision int64, reports []report.ClientReport) (after, before int64)
 		}
 	}
 	return after, before
+}
+
+// dropLostTxns removes each failed transaction with a put that no member has logged. etcd's validation keeps such a transaction if
+// any other request has deleted one of its keys, and each one doubles the search. Removing a failed request cannot hide an error:
+// if it had an effect, the model has no explanation for that effect.
+func dropLostTxns(persisted []model.EtcdRequest, reports []report.ClientReport) {
+	logged := map[model.PutOptions]bool{}
+	for _, request := range persisted {
+		for _, put := range puts(request) {
+			logged[put] = true
+		}
+	}
+	for i := range reports {
+		reports[i].KeyValue = slices.DeleteFunc(reports[i].KeyValue, func(operation porcupine.Operation) bool {
+			return operation.Output.(model.MaybeEtcdResponse).Error != "" &&
+				slices.ContainsFunc(puts(operation.Input.(model.EtcdRequest)), func(put model.PutOptions) bool { return !logged[put] })
+		})
+	}
+}
+
+// puts returns the keys and values in both branches of a transaction.
+func puts(request model.EtcdRequest) (all []model.PutOptions) {
+	if request.Type != model.Txn {
+		return nil
+	}
+	for _, operation := range request.Txn.AllOperations() {
+		if operation.Type == model.PutOperation {
+			all = append(all, model.PutOptions{Key: operation.Put.Key, Value: operation.Put.Value})
+		}
+	}
+	return all
 }
 
 // count leaves out the streamed reads of the traffic that an etcd before 3.7 does not know.
