@@ -6,7 +6,7 @@
 
   <groupId>sh.crit.e2d</groupId>
   <artifactId>e2d</artifactId>
-  <version>1.1.0</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>e2d</name>
   <description>An appliance that runs highly available etcd clusters by itself</description>

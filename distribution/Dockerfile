@@ -2,7 +2,7 @@
 #
 # /etc/e2d.yaml is a link into /etc/e2d/config, where a directory can be mounted whose changes the node follows, such as a
 # ConfigMap. Without a configuration of yours, the node serves whoever reaches the container.
-ARG VERSION=1.1.0
+ARG VERSION=2.0.0-SNAPSHOT
 
 FROM debian:bookworm-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils

@@ -6,7 +6,7 @@
   <parent>
     <groupId>sh.crit.e2d</groupId>
     <artifactId>e2d.bundles</artifactId>
-    <version>1.1.0</version>
+    <version>2.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>e2d.web</artifactId>
   <name>e2d.web</name>

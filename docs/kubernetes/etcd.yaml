@@ -170,7 +170,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: e2d
-          image: "registry.example/e2d:1.1.0"
+          image: "registry.example/e2d:2.0.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

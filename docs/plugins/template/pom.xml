@@ -10,7 +10,7 @@
 
   <properties>
     <!-- Of the appliance that the plugin is for; newer ones take it as long as the SPI's major version is the same. -->
-    <e2d.version>1.1.0</e2d.version>
+    <e2d.version>2.0.0-SNAPSHOT</e2d.version>
     <!-- Where e2d's artifacts are; how they get there is in the guide. -->
     <e2d.repository>file://${user.home}/.e2d/repository</e2d.repository>
 
