@@ -84,10 +84,9 @@ listen:
 #  file: file:///var/backups/etcd/snapshot
   # Another cluster's backup store, used read-only. Nodes without data or backups restore from it.
 #  restoreFrom: file:///mnt/production/etcd/snapshot
-  # auto takes continuous incremental backups, and full backups as needed. A duration takes full backups
-  # at that interval. Default: 5m.
+  # The interval of full backups. auto takes them as needed, which uploads much less. Default: 5m.
 #  interval: auto
-  # The interval of incremental backups. Default: 10s with auto, otherwise 0 (disabled).
+  # The interval of incremental backups. 0 disables them. Default: 10s.
 #  deltaInterval: 10s
   # The interval of restore tests. Default: 0 (disabled).
 #  drillInterval: 24h

@@ -458,8 +458,7 @@ public final class Keys {
           .property("intervalMillis", Pid.SNAPSHOT)
           .property("backupIntervalMillis", Pid.WEB)
           .means(
-              "Time between full backups, or `0` for manual only. `auto` enables"
-                  + " incremental backups, and takes full ones [as"
+              "Time between full backups, or `0` for manual only. `auto` takes them [as"
                   + " needed](../operate/backups.md#backup-schedule). Defaults to twice"
                   + " `deltaInterval` if that is `5m` or more.");
 
@@ -468,12 +467,12 @@ public final class Keys {
               "snapshot.deltaInterval",
               "E2D_SNAPSHOT_DELTA_INTERVAL",
               Syntax.<Duration>dependent(LITERAL))
-          .byDefault("0")
+          .byDefault("10s")
           .inAlpha()
           .property("deltaIntervalMillis", Pid.SNAPSHOT)
           .means(
-              "Time between incremental backups. `0` disables them. Defaults to `10s` with"
-                  + " `interval: auto`.");
+              "Time between incremental backups. `0` disables them. Defaults to half of"
+                  + " `interval` if that is `10s` or less.");
 
   public static final Key<Duration> SNAPSHOT_DRILL_INTERVAL =
       key("snapshot.drillInterval", "E2D_SNAPSHOT_DRILL_INTERVAL", Syntax.DURATION_OR_OFF)

@@ -30,8 +30,14 @@ class BackupKeysTest {
         "interval: Auto, deltaInterval: 2s, keep: {changes: 1d} | [true, 300000, 2000, 86400000, none]",
         "interval: automatic, deltaInterval: 10m, keep: {changes: off} | [true, 1200000, 600000, 0, none]",
         "deltaInterval: 2s | [false, 300000, 2000, 0, none]",
-        "encryption: true, compressEncrypted: true | [false, 300000, 0, 0, zstd]",
-        "encryption: true, compressEncrypted: true, compression: gzip | [false, 300000, 0, 0, gzip]"
+        "compression: none | [false, 300000, 10000, 0, none]",
+        "deltaInterval: 0 | [false, 300000, 0, 0, none]",
+        "interval: 0 | [false, 0, 0, 0, none]",
+        "interval: 11s | [false, 11000, 10000, 0, none]",
+        "interval: 10s | [false, 10000, 5000, 0, none]",
+        "interval: 100ms | [false, 100, 50, 0, none]",
+        "encryption: true, compressEncrypted: true | [false, 300000, 10000, 0, zstd]",
+        "encryption: true, compressEncrypted: true, compression: gzip | [false, 300000, 10000, 0, gzip]"
       })
   void valuesReachConfigAdmin(String keys, String expected) {
     Map<String, Object> properties =
@@ -70,7 +76,7 @@ class BackupKeysTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "keep: {changes: 7d} | incremental backups are disabled",
+        "deltaInterval: 0, keep: {changes: 7d} | incremental backups are disabled",
         "compressEncrypted: true | has no effect without snapshot.encryption",
         "encryption: true, compressEncrypted: true, compression: none | has no effect with snapshot.compression none",
         "interval: auto, format: e2d | up to a day old"

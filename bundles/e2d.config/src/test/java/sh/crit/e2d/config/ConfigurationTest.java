@@ -101,7 +101,7 @@ class ConfigurationTest {
     assertTrue(read.get(Keys.SNAPSHOT_FILE).isEmpty());
     assertEquals(ValueTypes.Compression.NONE, read.get(Keys.SNAPSHOT_COMPRESSION));
     assertEquals(ValueTypes.Format.SEALED, read.get(Keys.SNAPSHOT_FORMAT));
-    assertEquals(Duration.ZERO, read.get(Keys.SNAPSHOT_DELTA_INTERVAL));
+    assertEquals(Duration.ofSeconds(10), read.get(Keys.SNAPSHOT_DELTA_INTERVAL));
     assertFalse(read.get(Keys.SNAPSHOT_ENCRYPTION));
     assertEquals(
         List.<Object>of(Optional.empty(), "", false, "", ""),

@@ -157,7 +157,7 @@ class RefusalTest {
         "snapshot: {deltaInterval: 10m, interval: 5m} | 1: snapshot.deltaInterval: 10m is not less"
             + " than snapshot.interval, 5m; write less, for example 2s",
         "snapshot: {deltaInterval: 2s, interval: 0} | 1: snapshot.deltaInterval: needs scheduled"
-            + " backups, which snapshot.interval 0 disables; set that to auto",
+            + " backups, which snapshot.interval 0 disables; remove one of the two",
         "snapshot: {endpoint: 'https://h'} | 1: snapshot.endpoint: is not a key here; did you mean"
             + " snapshot.s3.endpoint?",
         "snapshot: {s3: {endpiont: 'https://h'}} | 1: snapshot.s3.endpiont: is not a known key; did"

@@ -56,7 +56,7 @@ class SettingTest {
         new Setting("webAddr", "127.0.0.1:7981", "environment E2D_WEB_ADDR"), all.get("webAddr"));
     assertEquals(new Setting("dataDir", "/var/lib/etcd", "default"), all.get("dataDir"));
     assertEquals(
-        new Setting("snapshot.deltaInterval", "0", "default"), all.get("snapshot.deltaInterval"));
+        new Setting("snapshot.deltaInterval", "10s", "default"), all.get("snapshot.deltaInterval"));
     assertEquals("", all.get("caKey").value());
   }
 

@@ -59,8 +59,7 @@ record DataRisks(Configuration before, Configuration after) {
             .formatted(Setting.text(now), Setting.text(old));
     if (after.get(Keys.SNAPSHOT_DELTA_INTERVAL).isZero()
         && decreases(Keys.SNAPSHOT_DELTA_INTERVAL)) {
-      loss +=
-          " Changes between full backups are no longer recorded; set snapshot.deltaInterval to record them.";
+      loss += " Incremental backups are disabled.";
     }
     return when(now.get().compareTo(old.get()) > 0, loss);
   }

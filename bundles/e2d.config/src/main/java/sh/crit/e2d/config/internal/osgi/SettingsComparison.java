@@ -28,7 +28,10 @@ import sh.crit.e2d.spi.notice.WarningSource;
 @Component(immediate = true, service = WarningSource.class)
 public final class SettingsComparison implements WarningSource {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsComparison.class);
-  private static final String TOPIC = "settings";
+
+  /** Version 1 has other defaults, so its nodes would seem to differ during an upgrade. */
+  private static final String TOPIC = "settings-2";
+
   private static final Duration INTERVAL = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration PRESENCE = Duration.ofSeconds(10);

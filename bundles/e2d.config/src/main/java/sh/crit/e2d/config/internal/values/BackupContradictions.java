@@ -96,11 +96,12 @@ final class BackupContradictions {
       if (!configuration.get(Keys.KEEP_CHANGES).isZero()) {
         values.warn(
             Keys.KEEP_CHANGES,
-            "keeps nothing new, because incremental backups are disabled; set snapshot.interval to auto, or set snapshot.deltaInterval");
+            "keeps nothing new, because incremental backups are disabled; set neither snapshot.interval nor snapshot.deltaInterval to 0");
       }
     } else if (interval.period().isZero()) {
       values.refuse(
-          key, "needs scheduled backups, which snapshot.interval 0 disables; set that to auto");
+          key,
+          "needs scheduled backups, which snapshot.interval 0 disables; remove one of the two");
     } else if (deltas.compareTo(interval.period()) >= 0) {
       values.refuse(
           key,

@@ -1,6 +1,5 @@
 package sh.crit.e2d.config.internal.values;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -55,14 +54,10 @@ final class DependentKeys {
     put(Keys.RESTORE_FROM, SnapshotValues::restoreFrom);
     put(Keys.SNAPSHOT_FILE, (values, key) -> new BackupUrl(key, values).url());
     put(Keys.SNAPSHOT_INTERVAL, SnapshotValues::interval);
-    put(
-        Keys.SNAPSHOT_DELTA_INTERVAL,
-        (values, key) -> SnapshotValues.withAuto(values, key, Duration.ofSeconds(10)));
+    put(Keys.SNAPSHOT_DELTA_INTERVAL, SnapshotValues::deltaInterval);
     put(Keys.SNAPSHOT_COMPRESSION, SnapshotValues::compression);
     put(Keys.SNAPSHOT_FORMAT, (values, key) -> values.parsed(key, SnapshotValues::format));
-    put(
-        Keys.KEEP_CHANGES,
-        (values, key) -> SnapshotValues.withAuto(values, key, Duration.ofDays(7)));
+    put(Keys.KEEP_CHANGES, SnapshotValues::keepChanges);
     put(Keys.KEEP_AT_LEAST, (values, key) -> values.parsed(key, SnapshotValues::atLeast));
     put(Keys.S3_ENDPOINT, SnapshotValues::endpoint);
     put(Keys.S3_CA_CERT, PathValues::expectedFile);

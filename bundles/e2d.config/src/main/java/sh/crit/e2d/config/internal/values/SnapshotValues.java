@@ -52,15 +52,25 @@ public final class SnapshotValues {
     return source;
   }
 
-  /** A default gives way to the interval of changes, which must be shorter. */
+  /** The default gives way to the interval of incremental backups, which must be shorter. */
   public static BackupInterval interval(ValueParser values, Key<?> key) {
-    Duration changes = values.get(Keys.SNAPSHOT_DELTA_INTERVAL);
     boolean auto = isAuto(values);
     if (values.given(key) && !auto) {
       return new BackupInterval(values.parsed(key, SnapshotValues::period), false);
     }
+    Duration changes = values.get(Keys.SNAPSHOT_DELTA_INTERVAL);
     Duration usual = period(key.fallback());
     return new BackupInterval(changes.compareTo(usual) < 0 ? usual : changes.multipliedBy(2), auto);
+  }
+
+  /** The default gives way to the interval of full backups, and is 0 if that is 0. */
+  static Duration deltaInterval(ValueParser values, Key<?> key) {
+    Duration deltas = values.read(key, Syntax.DURATION_OR_OFF);
+    if (values.given(key) || !values.given(Keys.SNAPSHOT_INTERVAL) || isAuto(values)) {
+      return deltas;
+    }
+    Duration full = values.get(Keys.SNAPSHOT_INTERVAL).period();
+    return deltas.compareTo(full) < 0 ? deltas : Duration.ofMillis(full.toMillis() / 2);
   }
 
   private static Duration period(String text) {
@@ -79,10 +89,10 @@ public final class SnapshotValues {
         .isPresent();
   }
 
-  /** A duration that may be off, and has another default with {@code snapshot.interval: auto}. */
-  static Duration withAuto(ValueParser values, Key<?> key, Duration fallback) {
+  /** With a fixed interval, a default window would retain every full backup of that time. */
+  static Duration keepChanges(ValueParser values, Key<?> key) {
     return isAuto(values) && !values.given(key)
-        ? fallback
+        ? Duration.ofDays(7)
         : values.read(key, Syntax.DURATION_OR_OFF);
   }
 

@@ -22,7 +22,8 @@ class FlattenedConfigurationTest {
           listen: {web: ':7981'}
           discovery: {initialPeers: ['a:1', '[fe80::1]:2'], matches: {b: x, a: y}}
           etcd: {flags: {max-txn-ops: 256, auto-compaction-mode: periodic}}
-          snapshot: {file: 's3://bucket/key', interval: 90s, s3: {endpoint: 'https://s3:9000'}}
+          snapshot:
+            {file: 's3://bucket/key', interval: 90s, deltaInterval: 0, s3: {endpoint: 'https://s3:9000'}}
           """);
 
   @Test

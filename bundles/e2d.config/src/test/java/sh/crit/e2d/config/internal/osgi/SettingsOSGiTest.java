@@ -140,7 +140,7 @@ class SettingsOSGiTest extends PublisherFixture {
       delimiter = '|',
       textBlock =
           """
-          set snapshot.interval 1h              | true  | snapshot.deltaInterval also changes, from 10s to 0.
+          set snapshot.interval 1h              | true  | snapshot.keep.changes also changes, from 168h to 0.
           set snapshot.deltaInterval 1m         | true  | Up to 1m of writes can be lost, instead of 10s.
           set snapshot.interval 0               | true  | only on request
           unset snapshot.file                   | true  | No backups are taken
