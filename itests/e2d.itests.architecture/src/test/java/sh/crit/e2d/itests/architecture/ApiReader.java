@@ -43,6 +43,7 @@ import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 import org.osgi.annotation.bundle.Export;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 import org.osgi.annotation.versioning.Version;
 import sh.crit.e2d.itests.architecture.ExportedApi.ExportedPackage;
 import sh.crit.e2d.itests.architecture.ExportedApi.ExportedType;
@@ -136,14 +137,18 @@ final class ApiReader {
     List<Element> members = members(type);
     boolean constructible =
         ElementFilter.constructorsIn(members).stream().anyMatch(ApiReader::accessible);
-    boolean open =
-        !is(type, FINAL) && !is(type, SEALED) && (constructible || type.getKind().isInterface());
+    boolean closed =
+        is(type, FINAL) || is(type, SEALED) || type.getAnnotation(ProviderType.class) != null;
+    boolean open = !closed && (constructible || type.getKind().isInterface());
     Set<String> offers = new HashSet<>(usesOfAnnotation(type));
     Set<String> demands = new HashSet<>();
     offers.add("the declaration " + signature(type));
     supertypes(type.asType())
         .filter(each -> accessible(types.asElement(each)))
         .forEach(each -> offers.add("the supertype " + each));
+    type.getPermittedSubclasses().stream()
+        .filter(each -> accessible(types.asElement(each)))
+        .forEach(each -> offers.add("the subtype " + each));
     members.stream().filter(ApiReader::accessible).forEach(each -> offers.add(signature(each)));
     if (constructible && !is(type, ABSTRACT)) {
       offers.add("the ability to be instantiated");

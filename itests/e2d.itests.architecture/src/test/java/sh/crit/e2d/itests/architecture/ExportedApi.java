@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +33,23 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
    * @param demands the abstract methods that they have to supply
    * @param consumerType whether it is marked as one that they implement
    */
-  record ExportedType(Set<String> offers, Set<String> demands, boolean consumerType) {}
+  record ExportedType(Set<String> offers, Set<String> demands, boolean consumerType) {
+    ExportedType with(Predicate<String> selected) {
+      return new ExportedType(
+          offers.stream().filter(selected).collect(Collectors.toSet()), demands, consumerType);
+    }
+  }
 
-  /** Returns a line for each reason why this API cannot follow the released one. */
-  List<String> violationsOf(ExportedApi released) {
+  /** Returns the types of all packages, by their qualified names. */
+  Map<String, ExportedType> types() {
+    Map<String, ExportedType> all = new TreeMap<>();
+    packages.values().forEach(each -> all.putAll(each.types));
+    return all;
+  }
+
+  /** Returns a line for each promise of a release that this API breaks. */
+  List<String> violationsOf(ExportedApi release, PromisedApi promise) {
+    ExportedApi released = promise.select(release);
     if (released.packages.isEmpty()) {
       return List.of("the release exports nothing to compare with");
     }
@@ -47,16 +63,12 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
             old.types.forEach(
                 (type, was) ->
                     breaks(was, now.types.get(type)).forEach(why -> found.add(type + " " + why)));
-            wrongVersion(old, now).forEach(why -> found.add(name + " " + why));
+            wrongVersion(old, now, promise).forEach(why -> found.add(name + " " + why));
           }
         });
     return found;
   }
 
-  /**
-   * A provider type gets no new abstract method either. Earlier releases had no such marks, so
-   * their users may have implemented any interface.
-   */
   private static List<String> breaks(ExportedType old, ExportedType now) {
     if (now == null) {
       return List.of("is gone");
@@ -71,7 +83,8 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
   }
 
   /** A released plugin imports a package from the version it knows up to the next major one. */
-  private static Stream<String> wrongVersion(ExportedPackage old, ExportedPackage now) {
+  private static Stream<String> wrongVersion(
+      ExportedPackage old, ExportedPackage now, PromisedApi promise) {
     if (now.major() != old.major() || now.minor() < old.minor()) {
       return Stream.of(
           "has the version %s, which plugins for %s do not import"
@@ -80,7 +93,8 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
     if (now.minor() > old.minor()) {
       return Stream.empty();
     }
-    return now.types.keySet().stream()
+    return old.types.keySet().stream()
+        .filter(type -> now.types.containsKey(type) && !promise.partial().containsKey(type))
         .flatMap(type -> additions(type, old.types.get(type), now.types.get(type)))
         .map(
             what ->
@@ -89,9 +103,6 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
   }
 
   private static Stream<String> additions(String name, ExportedType old, ExportedType now) {
-    if (old == null) {
-      return Stream.of(name + " is new");
-    }
     return Stream.concat(
             without(now.offers, old.offers),
             without(old.demands, now.demands)

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,8 @@ class ExportedApiTest {
       import org.osgi.annotation.bundle.*;
       import org.osgi.annotation.versioning.*;
       """;
+
+  private static final PromisedApi EVERYTHING = new PromisedApi(Set.of("p"), Map.of());
 
   @TempDir Path directory;
 
@@ -57,8 +61,8 @@ class ExportedApiTest {
           interface A {} | sealed interface A {} record B() implements A {} | has lost the ability to be extended
           interface A {} | interface A extends Runnable {} | needs a default for void run()
           interface A { default void m() {} } | interface A { void m(); } | needs a default for void m()
-          interface A {} | @ProviderType interface A { void m(); } | needs a default for void m()
-          @ProviderType interface A {} | @ProviderType interface A { void m(); } | needs a default for void m()
+          interface A {} | @ProviderType interface A {} | has lost the ability to be extended
+          @ProviderType interface A { void m(); } | @ProviderType interface A {} | has lost void m()
           @ConsumerType interface A {} | @ConsumerType interface A { void m(); } | needs a default for void m()
           @ConsumerType interface A {} | @ProviderType interface A {} | is no longer a @ConsumerType
           abstract class A {} | abstract class A { abstract void m(); } | needs a default for void m()
@@ -67,7 +71,7 @@ class ExportedApiTest {
           @Inherited @interface A {} | @interface A {} | has lost @java.lang.annotation.Inherited
           """)
   void aBreakIsNamed(String old, String now, String why) throws IOException {
-    List<String> found = library("1.1.0", now).violationsOf(library("1.0.0", old));
+    List<String> found = library("1.1.0", now).violationsOf(library("1.0.0", old), EVERYTHING);
     assertTrue(found.stream().anyMatch(line -> line.startsWith("p.O.A " + why)), found::toString);
   }
 
@@ -78,15 +82,16 @@ class ExportedApiTest {
           """
           interface A {} | interface A { default void m() {} } | A has gained void m()
           interface A { void m(); } | interface A { default void m() {} } | A has gained a default for void m()
-          interface A { void m(); } | interface A extends B {} interface B { void m(); } | B is new
+          interface A { void m(); } | interface A extends B {} interface B { void m(); } | A has gained the supertype p.O.B
+          @ProviderType interface A {} | @ProviderType interface A { void m(); } | A has gained void m()
           enum A { X } | enum A { X, Y } | A has gained static final p.O.A Y
           record A() {} | record A(int x) { public A() { this(0); } } | A has gained int x()
           @interface A {} | @interface A { int m() default 0; } | A has gained int m()
           """)
   void anAdditionOnlyNeedsANewMinorVersion(String old, String now, String why) throws IOException {
     ExportedApi released = library("1.0.0", old);
-    assertEquals(List.of(), library("1.1.0", now).violationsOf(released));
-    List<String> found = library("1.0.1", now).violationsOf(released);
+    assertEquals(List.of(), library("1.1.0", now).violationsOf(released, EVERYTHING));
+    List<String> found = library("1.0.1", now).violationsOf(released, EVERYTHING);
     assertTrue(found.contains("p needs the version 1.1.0, because p.O." + why), found::toString);
   }
 
@@ -98,9 +103,42 @@ class ExportedApiTest {
           class A { int f; private class B {} } | class A { void m() {} }
           record A() {} | record A() { public int hashCode() { return 0; } }
           interface A {} | @ConsumerType interface A {}
+          interface A {} | interface A {} interface B {}
           """)
   void otherChangesNeedNoNewVersion(String old, String now) throws IOException {
-    assertEquals(List.of(), library("1.0.0", now).violationsOf(library("1.0.0", old)));
+    assertEquals(List.of(), library("1.0.0", now).violationsOf(library("1.0.0", old), EVERYTHING));
+  }
+
+  /** The manual shows A, whose method n is internal, and users only read R. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          record Unused(int z) {} | '' |
+          record Unused(int z) {} | record Unused(int z, int y) {} |
+          interface Internal {} | interface Internal { void m(); } |
+          Internal n(); | void other(); |
+          R(int x) | R(int x, int y) |
+          R(int x) | R(int y) | p.O.R has lost int x()
+          List<B> m(); | '' | p.O.A has lost java.util.List<p.O.B> m()
+          record C(R r) | record C(R r, int y) | p.O.C has lost C(p.O.R)
+          """)
+  void onlyWhatTheShownTypesNeedIsPromised(String before, String after, String why)
+      throws IOException {
+    String old =
+        """
+        @ProviderType interface A { List<B> m(); Internal n(); }
+        sealed interface B {} record C(R r) implements B {} record R(int x) {}
+        interface Internal {} record Unused(int z) {}
+        """;
+    String now = old.replace(before, after);
+    PromisedApi promise =
+        new PromisedApi(
+            Set.of("p.O.A"),
+            Map.of("p.O.A", PromisedApi.methods("m"), "p.O.R", PromisedApi.NO_CONSTRUCTORS));
+    List<String> found = library("1.0.0", now).violationsOf(library("1.0.0", old), promise);
+    assertEquals(why, found.isEmpty() ? null : found.get(0));
   }
 
   @ParameterizedTest
@@ -110,16 +148,18 @@ class ExportedApiTest {
         List.of(
             "p.O.A is gone",
             "p has the version " + version + ", which plugins for 1.1.0 do not import"),
-        library(version, "").violationsOf(library("1.1.0", "class A {}")));
+        library(version, "").violationsOf(library("1.1.0", "class A {}"), EVERYTHING));
   }
 
   @Test
   void anExportMustStay() throws IOException {
     ExportedApi released = library("1.0.0", "");
     List<String> lost = List.of("p is no longer exported");
-    assertEquals(lost, api("", "", "p", "").violationsOf(released));
-    assertEquals(lost, api("", "@Export", "q", "").violationsOf(released));
-    assertEquals(lost, api("Bundle-SymbolicName: b\n", "@Export", "p", "").violationsOf(released));
+    assertEquals(lost, api("", "", "p", "").violationsOf(released, EVERYTHING));
+    assertEquals(lost, api("", "@Export", "q", "").violationsOf(released, EVERYTHING));
+    assertEquals(
+        lost,
+        api("Bundle-SymbolicName: b\n", "@Export", "p", "").violationsOf(released, EVERYTHING));
   }
 
   @Test
@@ -134,7 +174,9 @@ class ExportedApiTest {
   @Test
   void havingNothingToCompareWithIsAFailure() throws IOException {
     ExportedApi empty = api("", "", "p", "");
-    assertEquals(List.of("the release exports nothing to compare with"), empty.violationsOf(empty));
+    assertEquals(
+        List.of("the release exports nothing to compare with"),
+        empty.violationsOf(empty, EVERYTHING));
     assertThrows(NoSuchFileException.class, () -> ApiReader.read(directory.resolve("no.jar")));
   }
 

@@ -14,16 +14,18 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Users may implement a {@link ConsumerType}. A {@link ProviderType} is for e2d to implement, and
- * bnd ties a bundle that does so to one minor version of the package.
+ * bnd ties a bundle that does so to one minor version of the package. Only the packages for plugins
+ * and e2db need these marks.
  */
 class InterfaceRolesTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"api", "spi", "db"})
-  void everyExportedInterfaceSaysWhoImplementsIt(String bundle) {
+  @ValueSource(strings = {"spi.command", "spi.discovery", "spi.http", "spi.storage", "db"})
+  void everyInterfaceForUsersSaysWhoImplementsIt(String name) {
     List<JavaClass> interfaces =
         CodeBase.SHIPPED.stream()
-            .filter(type -> CodeBase.bundleOf(type).filter(bundle::equals).isPresent())
+            .filter(type -> type.getName().startsWith("sh.crit.e2d." + name + "."))
+            .filter(type -> CodeBase.bundleOf(type).filter(name::startsWith).isPresent())
             .filter(type -> type.isInterface() && !type.isAnnotation() && exported(type))
             .filter(type -> !type.reflect().isSealed())
             .toList();

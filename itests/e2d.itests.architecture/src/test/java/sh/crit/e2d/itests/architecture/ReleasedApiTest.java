@@ -8,14 +8,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.itests.architecture.ExportedApi.ExportedPackage;
 
-/** Compares the built jars with those of the last release, and fails if it cannot get them. */
+/**
+ * Compares the {@link PromisedApi} of the last release with the built jars. Fails without that
+ * release.
+ */
 @Tag("long")
 class ReleasedApiTest {
 
@@ -42,14 +53,44 @@ class ReleasedApiTest {
    * Programs get the packages of e2db from {@code e2d.db}, and plugins from {@code e2d.db.service}.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"e2d.api", "e2d.spi", "e2d.db", "e2d.db.service"})
-  void whatWasReleasedKeepsWorking(String module) throws IOException {
-    ExportedApi released = ApiReader.read(released(module), released("e2d.api"));
+  @ValueSource(strings = {"e2d.spi", "e2d.db", "e2d.db.service"})
+  void whatWasPromisedKeepsWorking(String module) throws IOException {
     List<String> violations =
-        ApiReader.read(built(module), built("e2d.api")).violationsOf(released);
+        withApi(module, ReleasedApiTest::built)
+            .violationsOf(withApi(module, ReleasedApiTest::released), PromisedApi.MANUAL);
     assertTrue(
         violations.isEmpty(),
         module + " does not fit the last release:\n" + String.join("\n", violations) + "\n");
+  }
+
+  @Test
+  void allThatTheTemplatesAndContractsImportIsPromised() throws IOException {
+    Set<String> imported = new TreeSet<>();
+    Pattern imports =
+        Pattern.compile(
+            "import (?:static )?(sh\\.crit\\.e2d\\.(?:api|spi)\\.\\w+(?:\\.[A-Z]\\w+)+)");
+    for (String directory : List.of("docs/plugins", "bundles/e2d.contracts/src/main")) {
+      for (Path source :
+          Repository.javaBelow(Repository.here().root().resolve(directory)).toList()) {
+        imports
+            .matcher(Files.readString(source))
+            .results()
+            .forEach(each -> imported.add(each.group(1)));
+      }
+    }
+    assertTrue(imported.contains("sh.crit.e2d.spi.storage.Store"), imported::toString);
+    ExportedApi promised = PromisedApi.MANUAL.select(withApi("e2d.spi", ReleasedApiTest::built));
+    imported.removeAll(promised.types().keySet());
+    assertEquals(Set.of(), imported, "add these types to PromisedApi");
+  }
+
+  /** Reads a module together with {@code e2d.api}, which its signatures may refer to. */
+  private static ExportedApi withApi(String module, Function<String, Path> jars)
+      throws IOException {
+    Path api = jars.apply("e2d.api");
+    Map<String, ExportedPackage> packages = new TreeMap<>(ApiReader.read(api).packages());
+    packages.putAll(ApiReader.read(jars.apply(module), api).packages());
+    return new ExportedApi(packages);
   }
 
   private static Path released(String module) {

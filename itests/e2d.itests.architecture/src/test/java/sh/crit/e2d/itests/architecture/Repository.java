@@ -60,7 +60,7 @@ record Repository(Path root) {
     }
   }
 
-  private static Stream<Path> javaBelow(Path directory) {
+  static Stream<Path> javaBelow(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(file -> file.toString().endsWith(".java")).sorted().toList().stream();
     } catch (IOException e) {
