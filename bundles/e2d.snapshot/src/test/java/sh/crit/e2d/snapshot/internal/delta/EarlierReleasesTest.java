@@ -54,7 +54,8 @@ class EarlierReleasesTest {
         "9f2437a6-sealed",
         "be149ace-sealed",
         "7d19fb9d-sealed",
-        "9ab1348d-sealed"
+        "9ab1348d-sealed",
+        "b18ea122-sealed"
       })
   void theWriterRestoresEveryKeyAndRevision(String name, @TempDir Path work) throws Exception {
     Path sample = Path.of(getClass().getResource("/stored/" + name).toURI());

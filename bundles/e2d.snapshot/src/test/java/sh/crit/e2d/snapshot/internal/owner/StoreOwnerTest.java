@@ -276,7 +276,8 @@ class StoreOwnerTest {
         "9f2437a6-sealed",
         "be149ace-sealed",
         "7d19fb9d-sealed",
-        "9ab1348d-sealed"
+        "9ab1348d-sealed",
+        "b18ea122-sealed"
       })
   void theStoreOfAnEarlierReleaseIsTakenOverWhole(String name) throws Exception {
     Path sample = Path.of(getClass().getResource("/stored/" + name).toURI());
