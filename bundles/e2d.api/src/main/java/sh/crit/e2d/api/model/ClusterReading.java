@@ -37,4 +37,9 @@ public record ClusterReading(
   public long voters() {
     return members.stream().filter(m -> !m.learner()).count();
   }
+
+  /** Returns the same reading with other descriptions of its members. */
+  public ClusterReading with(List<Member> described) {
+    return new ClusterReading(clusterId, described, leaderId, term, revision, endpoint);
+  }
 }

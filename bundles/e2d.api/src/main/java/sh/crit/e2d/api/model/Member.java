@@ -19,6 +19,10 @@ public record Member(
     clientUrls = List.copyOf(clientUrls);
   }
 
+  public Member withClientUrls(List<String> urls) {
+    return new Member(id, name, peerUrls, urls, learner);
+  }
+
   /** Whether the member has this peer URL, with or without TLS. */
   public boolean isAt(String peerUrl) {
     return MemberUrls.contain(peerUrls, peerUrl);

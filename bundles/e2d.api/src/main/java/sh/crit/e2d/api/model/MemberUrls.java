@@ -19,6 +19,15 @@ public final class MemberUrls {
     return false;
   }
 
+  /** Whether one of the URLs has the host of another, on any port. */
+  public static boolean containHost(List<String> urls, String wanted) {
+    return urls.stream().map(MemberUrls::host).anyMatch(host(wanted)::equalsIgnoreCase);
+  }
+
+  private static String host(String url) {
+    return url.replaceAll("^\\w+://|(:\\d+)?/?$", "");
+  }
+
   /** Whether two URLs have the same address. */
   public static boolean isSame(String one, String other) {
     int begin = address(one);

@@ -39,6 +39,7 @@ final class ClusterTracker {
 
   private final EtcdCluster client;
   private final List<String> configured;
+  private final Balancers balancers;
   private final ClusterMemory memory;
   private final InstantSource clock;
   private final boolean remembered;
@@ -54,6 +55,7 @@ final class ClusterTracker {
     this.client = client;
     this.configured = List.copyOf(configured);
     this.clock = clock;
+    balancers = new Balancers(this.configured);
     memory = new ClusterMemory(file, this.configured);
     Optional<ClusterMemory.Saved> saved = memory.load();
     remembered = saved.isPresent();
@@ -71,13 +73,16 @@ final class ClusterTracker {
     return judge(survey);
   }
 
-  /** The configured endpoints come first, in their order. */
+  /** The configured endpoints come first, in their order, except for load balancers. */
   private List<String> urls() {
     Stream<String> listed =
         Stream.concat(followed.stream(), former.map(FormerCluster::last).stream())
             .flatMap(cluster -> cluster.members().stream())
-            .flatMap(member -> member.clientUrls().stream().limit(1));
-    return Stream.concat(configured.stream(), listed).distinct().toList();
+            .flatMap(member -> member.clientUrls().stream());
+    return Stream.of(balancers.direct().stream(), listed, configured.stream())
+        .flatMap(urls -> urls)
+        .distinct()
+        .toList();
   }
 
   private ClusterView judge(EndpointSurvey survey) {
@@ -178,7 +183,8 @@ final class ClusterTracker {
     followed.ifPresent(last -> noteChange(last, now));
     former = former.flatMap(left -> left.after(survey, now, clock.millis()));
     strangers = survey.strangers(now);
-    followed = Optional.of(survey.reachable(now, configured));
+    balancers.learn(survey, now);
+    followed = Optional.of(survey.reachable(now, balancers.direct()));
     memory.save(followed.get(), former);
     String reason = "this node is a companion to an externally managed etcd";
     return view(NodeStatus.RUNNING, reason, now.endpoint(), survey, warnings(survey, now));

@@ -105,7 +105,7 @@ public final class CompanionAppliance implements Appliance {
     List<MemberView> members =
         view.current()
             .map(all -> memberReport.of(all, any -> Optional.empty()))
-            .map(all -> LoopbackMembers.mark(all, view.answers()))
+            .map(all -> HiddenMembers.mark(all, view.answers()))
             .orElse(List.of());
     // Every election leaves members without a leader for a moment.
     List<Ailment> lasting =

@@ -70,6 +70,16 @@ final class EndpointSurvey {
     }
   }
 
+  /** Returns the members with all their client URLs, as an endpoint knows them; none on failure. */
+  List<Member> advertised(String url) {
+    try {
+      return client.known(url, DEADLINE);
+    } catch (E2dException e) {
+      failures.put(url, e);
+      return List.of();
+    }
+  }
+
   Stream<String> ofCluster(long id) {
     return answers.keySet().stream().filter(url -> answers.get(url).clusterId() == id);
   }
@@ -120,17 +130,8 @@ final class EndpointSurvey {
     List<Member> members = new ArrayList<>();
     for (Member member : cluster.members()) {
       List<String> urls = ofMember(cluster, member).filter(configured::contains).toList();
-      members.add(
-          urls.isEmpty()
-              ? member
-              : new Member(member.id(), member.name(), member.peerUrls(), urls, member.learner()));
+      members.add(urls.isEmpty() ? member : member.withClientUrls(urls));
     }
-    return new ClusterReading(
-        cluster.clusterId(),
-        members,
-        cluster.leaderId(),
-        cluster.term(),
-        cluster.revision(),
-        cluster.endpoint());
+    return cluster.with(members);
   }
 }

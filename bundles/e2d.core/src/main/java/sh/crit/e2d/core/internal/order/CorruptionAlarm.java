@@ -90,7 +90,9 @@ public final class CorruptionAlarm {
   private List<Member> answering(CurrentCluster cluster) throws E2dException {
     List<Member> voters = new ArrayList<>();
     for (Member member : cluster.reading().members()) {
-      if (!member.learner() && control.serves(member.clientUrls(), DEADLINE)) {
+      if (!member.learner()
+          && cluster.answers(member)
+          && control.serves(member.clientUrls(), DEADLINE)) {
         voters.add(member);
       } else if (!member.learner()
           && control.present().stream()

@@ -23,6 +23,7 @@ import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.Lineage;
 
 /**
@@ -221,15 +222,31 @@ final class CurrentCluster {
   }
 
   boolean answers(Member member) {
-    return member.clientUrls().stream().anyMatch(url -> answersAt(url, member.id()));
+    return tells(member, any -> true);
   }
 
-  private boolean answersAt(String url, long id) {
+  /** Whether a member answers with a status that passes a test. */
+  boolean tells(Member member, Predicate<MemberStatus> test) {
     try {
-      return client.status(url, READ).memberId() == id;
+      return test.test(status(member));
     } catch (E2dException e) {
       return false;
     }
+  }
+
+  /** Another member can answer at a member's URL, for example through a load balancer. */
+  private MemberStatus status(Member member) throws E2dException {
+    for (String url : member.clientUrls()) {
+      MemberStatus status = client.status(url, READ);
+      if (status.memberId() == member.id()) {
+        return status;
+      }
+    }
+    throw new E2dException(
+        ErrorCode.UNREACHABLE,
+        "etcd.status",
+        member.name(),
+        labels(List.of(member)) + " does not answer at its client URL");
   }
 
   /**
@@ -241,7 +258,7 @@ final class CurrentCluster {
     List<String> versions = new ArrayList<>();
     for (Member member : reading.members()) {
       if (member.started() || !member.learner()) {
-        versions.add(client.status(member.clientUrls().get(0), READ).version());
+        versions.add(status(member).version());
       }
     }
     return versions;
@@ -250,16 +267,8 @@ final class CurrentCluster {
   /** The members that do not run this minor version, or do not answer. */
   List<Member> without(String minor) {
     return reading.members().stream()
-        .filter(m -> m.clientUrls().stream().noneMatch(url -> runs(url, minor)))
+        .filter(m -> !tells(m, status -> Lineage.line(status.version()).equals(minor)))
         .toList();
-  }
-
-  private boolean runs(String url, String minor) {
-    try {
-      return Lineage.line(client.status(url, READ).version()).equals(minor);
-    } catch (E2dException e) {
-      return false;
-    }
   }
 
   Optional<Member> leader() {

@@ -92,12 +92,13 @@ final class Downgrade {
   }
 
   private boolean isConverted(Member member, String minor) {
-    return member.clientUrls().stream().anyMatch(url -> isConvertedAt(url, minor));
+    return member.clientUrls().stream().anyMatch(url -> isConvertedAt(url, member.id(), minor));
   }
 
-  private boolean isConvertedAt(String url, String minor) {
+  private boolean isConvertedAt(String url, long id, String minor) {
     try {
-      return client.status(url, ANSWER).storage().equals(minor);
+      EtcdCluster.MemberStatus status = client.status(url, ANSWER);
+      return status.memberId() == id && status.storage().equals(minor);
     } catch (E2dException e) {
       return false;
     }

@@ -30,6 +30,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 /** Each test begins with a companion that has found three members through the first. */
 class ClusterTrackerTest {
   private static final long ID = 0xc1;
+  private static final String BALANCER = "http://balancer:2379";
 
   @TempDir Path dir;
   private final Etcds etcds = new Etcds();
@@ -154,6 +155,24 @@ class ClusterTrackerTest {
     return dir.resolve("members.json");
   }
 
+  @Test
+  void aConfiguredLoadBalancerDoesNotStandForAMember() {
+    tracker = new ClusterTracker(etcds, List.of(BALANCER), file(), () -> now);
+    for (long backend : List.of(1L, 2L)) {
+      etcds.backend = backend;
+      tracker.look();
+    }
+    etcds.backend = 3;
+    ClusterView view = tracker.look();
+
+    assertEquals(url(1), view.source());
+    assertEquals(
+        List.of(url(1), url(2), url(3)),
+        view.current().orElseThrow().members().stream()
+            .flatMap(each -> each.clientUrls().stream())
+            .toList());
+  }
+
   private void restart(long... endpoints) {
     List<String> urls = LongStream.of(endpoints).mapToObj(ClusterTrackerTest::url).toList();
     tracker = new ClusterTracker(etcds, urls, file(), () -> now);
@@ -182,6 +201,7 @@ class ClusterTrackerTest {
   /** Members that may belong to different clusters. The last of each is its leader. */
   private static final class Etcds extends BenchEtcds {
     private final Map<String, ClusterReading> running = new ConcurrentHashMap<>();
+    private volatile long backend;
 
     void run(long cluster, long revision, long... ids) {
       List<Member> all =
@@ -216,6 +236,9 @@ class ClusterTrackerTest {
 
     @Override
     public MemberStatus status(String url, Duration deadline) throws E2dException {
+      if (url.equals(BALANCER)) {
+        return status(url(backend), deadline);
+      }
       ClusterReading own = running.get(url);
       if (own == null) {
         throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", url, "connection refused");
@@ -231,7 +254,9 @@ class ClusterTrackerTest {
       if (status(urls.get(0), deadline).leaderId() == 0) {
         throw new E2dException(ErrorCode.NO_QUORUM, "etcd.read", urls.get(0), "no leader");
       }
-      return running.get(urls.get(0));
+      ClusterReading own = running.get(urls.get(0).equals(BALANCER) ? url(backend) : urls.get(0));
+      return new ClusterReading(
+          own.clusterId(), own.members(), own.leaderId(), own.term(), own.revision(), urls.get(0));
     }
   }
 }

@@ -134,11 +134,22 @@ record Witnesses(
     }
   }
 
+  private boolean answersAt(String url, Member member) {
+    try {
+      return cluster.status(url, DEADLINE).memberId() == member.id();
+    } catch (E2dException e) {
+      LOG.debug("member {} does not answer at {}", member.name(), url, e);
+      return false;
+    }
+  }
+
   private String url(Member member) throws E2dException {
     if (member.id() == own.memberId()) {
       return ownUrl;
     }
-    return member.clientUrls().stream()
+    List<String> urls = member.clientUrls();
+    return urls.stream()
+        .filter(url -> urls.size() == 1 || answersAt(url, member))
         .findFirst()
         .orElseThrow(
             () ->
@@ -146,6 +157,8 @@ record Witnesses(
                     ErrorCode.UNREACHABLE,
                     SliceQuestions.COMPARE,
                     member.name(),
-                    "it has never started"));
+                    urls.isEmpty()
+                        ? "it has never started"
+                        : "it answers at none of its client URLs"));
   }
 }

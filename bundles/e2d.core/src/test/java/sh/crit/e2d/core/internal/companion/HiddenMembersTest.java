@@ -19,15 +19,17 @@ import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.service.MemberReport;
 import sh.crit.e2d.core.internal.service.Stragglers;
 
-class LoopbackMembersTest {
+class HiddenMembersTest {
   @ParameterizedTest
   @CsvSource({
     "https://127.0.0.1:2379, https://127.0.0.1:2379, UNKNOWN",
     "https://127.0.0.1:2379, https://localhost:2379, UNKNOWN",
     "https://[::1]:2379, https://[::1]:2379, UNKNOWN",
-    "https://m2:2379, https://m2:2379, UNREACHABLE"
+    "https://m2:2379, https://m2:2379, UNKNOWN",
+    "https://balancer:2379, https://m2:2379, UNKNOWN",
+    "https://mN:2379, https://m2:2379, UNREACHABLE"
   })
-  void membersThatShareALoopbackUrlAreNotReportedAsDown(
+  void membersThatShareAUrlAreNotReportedAsDown(
       String advertised, String configured, MemberView.Status others, @TempDir Path dir) {
     SecondMember etcds = new SecondMember(advertised);
     ClusterTracker tracker =
@@ -38,7 +40,7 @@ class LoopbackMembersTest {
     List<MemberView> asked =
         new MemberReport(etcds, new Stragglers(""), () -> 0)
             .of(view.current().orElseThrow(), any -> Optional.empty());
-    List<MemberView> members = LoopbackMembers.mark(asked, view.answers());
+    List<MemberView> members = HiddenMembers.mark(asked, view.answers());
 
     assertEquals(
         List.of(others, MemberView.Status.HEALTHY, others),
@@ -60,13 +62,22 @@ class LoopbackMembersTest {
               .mapToObj(
                   id ->
                       new Member(
-                          id, "m" + id, List.of("https://m" + id + ":2380"), List.of(url), false))
+                          id,
+                          "m" + id,
+                          List.of("https://m" + id + ":2380"),
+                          List.of(url.replace("N", "" + id)),
+                          false))
               .toList();
     }
 
     @Override
     public MemberStatus status(String url, Duration deadline) {
       return new MemberStatus(7, 2, 3, 2, 1, 10, 1, false, "3.7.0");
+    }
+
+    @Override
+    public List<Member> known(String url, Duration deadline) {
+      return listed;
     }
 
     @Override

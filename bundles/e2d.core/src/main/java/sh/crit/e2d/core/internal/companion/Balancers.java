@@ -1,0 +1,51 @@
+package sh.crit.e2d.core.internal.companion;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import sh.crit.e2d.api.model.ClusterReading;
+import sh.crit.e2d.api.model.Member;
+
+/**
+ * Recognizes load balancers among the configured endpoints. The next request to one may reach
+ * another member, so it must not stand for the member that has just answered there.
+ */
+final class Balancers {
+  /** Members on different machines can all advertise the same loopback address, as with k0s. */
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)https?://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+/?");
+
+  private final List<String> configured;
+  private final Map<String, Long> lastMember = new HashMap<>();
+  private final Set<String> found = new HashSet<>();
+
+  Balancers(List<String> configured) {
+    this.configured = configured;
+  }
+
+  /** A balancer answers as different members in turn, or several members advertise it. */
+  void learn(EndpointSurvey survey, ClusterReading cluster) {
+    for (String url : survey.ofCluster(cluster.clusterId()).filter(configured::contains).toList()) {
+      long id = survey.answers().get(url).memberId();
+      Long before = lastMember.put(url, id);
+      boolean alternates = before != null && before != id && cluster.member(before).isPresent();
+      boolean ownUrl = cluster.member(id).filter(member -> member.isServedAt(url)).isPresent();
+      if (alternates || (before == null && !ownUrl && isShared(url, survey.advertised(url)))) {
+        found.add(url);
+      }
+    }
+  }
+
+  private static boolean isShared(String url, List<Member> members) {
+    return !LOOPBACK.matcher(url).matches()
+        && members.stream().filter(member -> member.isServedAt(url)).count() > 1;
+  }
+
+  /** Returns the configured endpoints that are not known to be balancers. */
+  List<String> direct() {
+    return configured.stream().filter(url -> !found.contains(url)).toList();
+  }
+}
