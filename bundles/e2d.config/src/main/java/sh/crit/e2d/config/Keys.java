@@ -405,6 +405,15 @@ public final class Keys {
               "A member's data directory, accessed read-only. If it is unset or `off`, the"
                   + " companion reads keys from its backups.");
 
+  public static final Key<Optional<Path>> COMPANION_ETCD_WAL_DIR =
+      key(
+              "companion.etcdWalDir",
+              "E2D_COMPANION_ETCD_WAL_DIR",
+              Syntax.<Optional<Path>>dependent(LITERAL))
+          .means(
+              "That member's WAL directory, which a restore must replace. The companion never opens"
+                  + " it, but an export names it if it is not `member/wal` in the data directory.");
+
   public static final Key<Boolean> COMPANION_SAVE_FILES =
       key("companion.saveFiles", "E2D_COMPANION_SAVE_FILES", Syntax.BOOLEAN)
           .byDefault("false")

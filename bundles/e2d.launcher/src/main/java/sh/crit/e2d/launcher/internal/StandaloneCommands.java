@@ -5,10 +5,15 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.config.ConfigurationLoader;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.StoreAccess;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
@@ -41,13 +46,39 @@ import sh.crit.e2d.spi.command.CommandSpec;
 @CommandSpec(name = "history")
 @CommandSpec(name = "diff")
 record StandaloneCommands(ProgramContext context) implements ProgramCommand {
+  private static final String WAL_WARNING =
+      "e2d: etcd keeps its WAL in %s. A restore must replace that log too, or etcd replays it and"
+          + " undoes the restore. See docs/start/companion.md in the manual.";
 
   @Override
   public int run(Call call) throws E2dException {
     if (needsNode(call)) {
       return new RemoteCommands(context).ask(call);
     }
-    return alone(call, context.choice(call), context.around().out());
+    ConfigurationChoice choice = context.choice(call);
+    int exitCode = alone(call, choice, context.around().out());
+    if (exitCode == ProgramContext.SUCCESS && call.name().equals("snapshot export")) {
+      separateWal(choice).map(WAL_WARNING::formatted).ifPresent(context.around().err()::println);
+    }
+    return exitCode;
+  }
+
+  /** The directory of a companion's etcd that a restore into the data directory would miss. */
+  private Optional<Path> separateWal(ConfigurationChoice choice) {
+    LoadResult result =
+        new ConfigurationLoader(Set.of(), scheme -> true)
+            .load(LibraryChecker.source(choice), context.around().environment());
+    if (!(result instanceof LoadResult.Loaded loaded)) {
+      return Optional.empty();
+    }
+    Optional<Path> data = loaded.configuration().get(Keys.COMPANION_ETCD_DATA_DIR);
+    return loaded
+        .configuration()
+        .get(Keys.COMPANION_ETCD_WAL_DIR)
+        .filter(
+            wal ->
+                !data.map(dir -> wal.equals(dir.resolve("member/wal")))
+                    .orElse(wal.endsWith("member/wal")));
   }
 
   private static boolean needsNode(Call call) {

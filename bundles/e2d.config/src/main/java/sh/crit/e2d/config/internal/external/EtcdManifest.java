@@ -5,28 +5,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the manifest of a static pod on the machine's network: etcd, or an API server. */
 final class EtcdManifest {
   private static final String SERVERS = "etcd-servers";
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
 
   private EtcdManifest() {}
 
-  static ExternalEtcd read(Path file, Object spec) {
+  static ExternalEtcd read(ExternalFiles files, Path file, Object spec) {
     for (Object container : items(spec, "containers")) {
-      Map<String, String> flags = flags(container);
+      Map<Path, Path> mounts = mounts(spec, container);
+      Path directory = Path.of("/", Objects.toString(field(container, "workingDir"), ""));
+      Map<String, String> flags = configured(files, flags(container), directory, mounts);
       if (flags.containsKey(ExternalEtcd.LISTEN) || flags.containsKey(ExternalEtcd.ADVERTISE)) {
         Stream<String> urls = ExternalEtcd.urls(flags, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE);
-        return new ExternalEtcd(file, urls.limit(1).toList(), flags, mounts(spec, container));
+        return new ExternalEtcd(
+            file, urls.limit(1).toList(), EtcdServiceFlags.resolved(flags, directory), mounts);
       } else if (flags.containsKey(SERVERS)) {
         Map<String, String> tls =
             Map.of(
                 "trusted-ca-file", flags.getOrDefault("etcd-cafile", ""),
                 "cert-file", flags.getOrDefault("etcd-certfile", ""),
                 "key-file", flags.getOrDefault("etcd-keyfile", ""));
-        return new ExternalEtcd(
-            file, ExternalEtcd.urls(flags, SERVERS).toList(), tls, mounts(spec, container));
+        return new ExternalEtcd(file, ExternalEtcd.urls(flags, SERVERS).toList(), tls, mounts);
       }
     }
     throw new IllegalArgumentException(
@@ -34,11 +40,36 @@ final class EtcdManifest {
             + " has no container with etcd's flag --listen-client-urls; set companion.endpoints instead");
   }
 
+  /** The kubelet replaces {@code $(NAME)} in the command with the container's variables. */
   private static Map<String, String> flags(Object container) {
-    return ExternalEtcd.parseFlags(
+    Map<String, String> environment = new HashMap<>();
+    for (Object variable : items(container, "env")) {
+      if (field(variable, "name") instanceof String name && field(variable, "value") != null) {
+        environment.put(name, expand(field(variable, "value"), environment));
+      }
+    }
+    return EtcdServiceFlags.given(
+        environment,
         Stream.concat(items(container, "command").stream(), items(container, "args").stream())
-            .map(String::valueOf)
+            .map(word -> expand(word, environment))
             .toList());
+  }
+
+  private static String expand(Object text, Map<String, String> environment) {
+    return VARIABLE
+        .matcher(String.valueOf(text))
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(environment.getOrDefault(found.group(1), found.group())));
+  }
+
+  /** A configuration file replaces all other settings. The chart's pod may not have it mounted. */
+  private static Map<String, String> configured(
+      ExternalFiles files, Map<String, String> flags, Path directory, Map<Path, Path> mounts) {
+    return Optional.ofNullable(flags.get(ExternalEtcd.CONFIG_FILE))
+        .flatMap(path -> ExternalEtcd.onHost(mounts, directory.resolve(path)))
+        .flatMap(file -> files.read(file).map(text -> EtcdServiceFlags.configured(file, text)))
+        .orElse(flags);
   }
 
   private static Map<Path, Path> mounts(Object spec, Object container) {

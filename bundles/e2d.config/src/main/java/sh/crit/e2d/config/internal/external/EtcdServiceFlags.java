@@ -1,17 +1,18 @@
 package sh.crit.e2d.config.internal.external;
 
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.common.files.EnvironmentFile;
 
 /** Combines etcd's command line, environment and configuration file as etcd does. */
 final class EtcdServiceFlags {
   private static final String PREFIX = "ETCD_";
-  private static final String DATA_DIR = "data-dir";
 
   /** The sections of the configuration file, and the prefix of the corresponding flags. */
   private static final Map<String, String> SECTIONS =
@@ -27,11 +28,17 @@ final class EtcdServiceFlags {
     Path directory = unit.workingDirectory();
     Map<String, String> flags = flags(files, environment, command, directory);
     requireSettings(file, flags);
-    flags.putIfAbsent(DATA_DIR, flags.getOrDefault("name", "default") + ".etcd");
+    return etcd(file, resolved(flags, directory));
+  }
+
+  /** Adds etcd's default data directory, and resolves paths against its working directory. */
+  static Map<String, String> resolved(Map<String, String> given, Path directory) {
+    Map<String, String> flags = new HashMap<>(given);
+    flags.putIfAbsent(ExternalEtcd.DATA_DIR, flags.getOrDefault("name", "default") + ".etcd");
     flags.replaceAll(
         (name, value) ->
             name.matches(".*-(dir|file)") ? directory.resolve(value).toString() : value);
-    return etcd(file, flags);
+    return flags;
   }
 
   /** Reads an environment file or a configuration file. Both are commonly called etcd.conf. */
@@ -50,6 +57,16 @@ final class EtcdServiceFlags {
   /** With a configuration file, etcd ignores all other flags and variables. */
   private static Map<String, String> flags(
       ExternalFiles files, Map<String, String> environment, List<String> command, Path directory) {
+    Map<String, String> flags = given(environment, command);
+    if (!flags.containsKey(ExternalEtcd.CONFIG_FILE)) {
+      return flags;
+    }
+    Path file = directory.resolve(flags.get(ExternalEtcd.CONFIG_FILE));
+    return configured(file, files.require(file));
+  }
+
+  /** Returns the settings in the environment and on the command line. */
+  static Map<String, String> given(Map<String, String> environment, List<String> command) {
     Map<String, String> flags = new HashMap<>();
     environment.forEach(
         (name, value) -> {
@@ -61,12 +78,13 @@ final class EtcdServiceFlags {
           }
         });
     ExternalEtcd.parseFlags(command).forEach((name, value) -> put(flags, name, value));
-    if (!flags.containsKey("config-file")) {
-      return flags;
-    }
-    Path file = directory.resolve(flags.get("config-file"));
+    return flags;
+  }
+
+  /** Returns the settings in the text of a configuration file. */
+  static Map<String, String> configured(Path file, String text) {
     return configured(
-        ExternalFiles.yaml(files.require(file))
+        ExternalFiles.yaml(text)
             .orElseThrow(() -> new IllegalArgumentException(file + " is not readable as YAML")));
   }
 
@@ -92,7 +110,7 @@ final class EtcdServiceFlags {
 
   /** With etcd's defaults for an unrelated file, the companion could back up the wrong etcd. */
   private static void requireSettings(Path file, Map<String, String> flags) {
-    if (Stream.of(DATA_DIR, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE)
+    if (Stream.of(ExternalEtcd.DATA_DIR, ExternalEtcd.LISTEN, ExternalEtcd.ADVERTISE)
         .noneMatch(flags::containsKey)) {
       throw new IllegalArgumentException(
           file
@@ -100,14 +118,22 @@ final class EtcdServiceFlags {
     }
   }
 
-  /** With TLS, the advertised URL comes first, because the certificate may lack other addresses. */
+  /**
+   * With TLS, an advertised URL comes first, because the certificate may lack other addresses. Of
+   * several, one on the member's own hosts is preferred, because another may be a load balancer's.
+   */
   private static ExternalEtcd etcd(Path file, Map<String, String> flags) {
     flags.putIfAbsent(ExternalEtcd.LISTEN, "http://127.0.0.1:2379");
+    List<String> own = ExternalEtcd.urls(flags, "initial-advertise-peer-urls").toList();
+    List<String> listening = ExternalEtcd.urls(flags, ExternalEtcd.LISTEN).toList();
+    Stream<String> advertised =
+        ExternalEtcd.urls(flags, ExternalEtcd.ADVERTISE)
+            .sorted(
+                Comparator.comparing((String url) -> !MemberUrls.containHost(own, url))
+                    .thenComparing(url -> !MemberUrls.containHost(listening, url)));
     Stream<String> secure =
-        ExternalEtcd.urls(flags, ExternalEtcd.ADVERTISE, ExternalEtcd.LISTEN)
-            .filter(url -> url.startsWith("https:"));
-    List<String> endpoints =
-        Stream.concat(secure, ExternalEtcd.urls(flags, ExternalEtcd.LISTEN)).limit(1).toList();
+        Stream.concat(advertised, listening.stream()).filter(url -> url.startsWith("https:"));
+    List<String> endpoints = Stream.concat(secure, listening.stream()).limit(1).toList();
     return new ExternalEtcd(file, endpoints, flags, Map.of(file.getRoot(), file.getRoot()));
   }
 }

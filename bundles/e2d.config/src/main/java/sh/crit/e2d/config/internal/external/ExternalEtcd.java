@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  */
 public record ExternalEtcd(
     Path source, List<String> endpoints, Map<String, String> flags, Map<Path, Path> mounts) {
+  static final String DATA_DIR = "data-dir";
+  static final String WAL_DIR = "wal-dir";
+  static final String CONFIG_FILE = "config-file";
   static final String LISTEN = "listen-client-urls";
   static final String ADVERTISE = "advertise-client-urls";
 
@@ -47,15 +50,35 @@ public record ExternalEtcd(
     return Optional.ofNullable(flags.get(name)).filter(value -> !value.isEmpty());
   }
 
+  /** The data directory on the machine; empty if that is unknown. */
+  public Optional<Path> dataDir() {
+    return hostPath(DATA_DIR);
+  }
+
+  /** The WAL directory on the machine; empty if that is unknown. */
+  public Optional<Path> walDir() {
+    return flag(WAL_DIR)
+        .or(() -> flag(DATA_DIR).map(dir -> dir + "/member/wal"))
+        .flatMap(path -> onHost(mounts, Path.of(path)));
+  }
+
+  /** Returns these settings with the data and WAL directories of others. */
+  ExternalEtcd withDirectoriesOf(ExternalEtcd other) {
+    Map<String, String> merged = new HashMap<>(flags);
+    Stream.of(DATA_DIR, WAL_DIR).forEach(name -> merged.put(name, other.flag(name).orElse("")));
+    return new ExternalEtcd(source, endpoints, merged, mounts);
+  }
+
   /** Where the file that a flag names is on the machine; empty if that is unknown. */
   public Optional<Path> hostPath(String flag) {
-    return flag(flag)
-        .map(Path::of)
-        .flatMap(
-            file ->
-                mounts.keySet().stream()
-                    .filter(file::startsWith)
-                    .max(Comparator.comparingInt(Path::getNameCount))
-                    .map(inside -> mounts.get(inside).resolve(inside.relativize(file))));
+    return flag(flag).flatMap(path -> onHost(mounts, Path.of(path)));
+  }
+
+  static Optional<Path> onHost(Map<Path, Path> mounts, Path path) {
+    Path file = path.normalize();
+    return mounts.keySet().stream()
+        .filter(file::startsWith)
+        .max(Comparator.comparingInt(Path::getNameCount))
+        .map(inside -> mounts.get(inside).resolve(inside.relativize(file)));
   }
 }

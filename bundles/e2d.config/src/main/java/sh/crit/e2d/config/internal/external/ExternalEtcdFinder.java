@@ -8,6 +8,10 @@ import java.util.Optional;
 public final class ExternalEtcdFinder {
   private static final Path MANIFEST = Path.of("/etc/kubernetes/manifests/etcd.yaml");
 
+  /** Where the manual's restore steps keep the manifest. */
+  private static final Path STOPPED = Path.of("/etc/kubernetes/stopped/etcd.yaml");
+
+  private final Path root;
   private final ExternalFiles files;
 
   public ExternalEtcdFinder() {
@@ -15,6 +19,7 @@ public final class ExternalEtcdFinder {
   }
 
   ExternalEtcdFinder(Path root) {
+    this.root = root;
     this.files = new ExternalFiles(root);
   }
 
@@ -41,11 +46,14 @@ public final class ExternalEtcdFinder {
 
   private static List<Path> candidates(String of) {
     return switch (of) {
-      case "kubeadm" -> List.of(MANIFEST);
+      case "kubeadm" -> List.of(MANIFEST, STOPPED);
       // kubespray runs etcd as a service, as a static pod, or on other machines.
       case "kubespray" ->
           List.of(
-              Path.of("/etc/etcd.env"), MANIFEST, MANIFEST.resolveSibling("kube-apiserver.yaml"));
+              Path.of("/etc/etcd.env"),
+              MANIFEST,
+              STOPPED,
+              MANIFEST.resolveSibling("kube-apiserver.yaml"));
       case "systemd" ->
           SystemdUnit.DIRECTORIES.stream()
               .map(directory -> directory.resolve("etcd.service"))
@@ -60,7 +68,22 @@ public final class ExternalEtcdFinder {
     }
     return ExternalFiles.yaml(text)
         .filter(document -> document.containsKey("spec"))
-        .map(pod -> EtcdManifest.read(file, pod.get("spec")))
-        .orElseGet(() -> EtcdServiceFlags.ofFile(files, file, text));
+        .map(pod -> EtcdManifest.read(files, file, pod.get("spec")))
+        .orElseGet(() -> completed(EtcdServiceFlags.ofFile(files, file, text)));
+  }
+
+  /** If etcd.service reads the file, its flags and working directory also say where the data is. */
+  private ExternalEtcd completed(ExternalEtcd etcd) {
+    ExternalEtcdFinder service = new ExternalEtcdFinder(root);
+    try {
+      return service
+          .find("systemd")
+          .filter(any -> service.files.wasConsulted(etcd.source()))
+          .map(etcd::withDirectoriesOf)
+          .orElse(etcd);
+    } catch (IllegalArgumentException e) {
+      // The unit is optional here, and may be unreadable or start etcd through a script.
+      return etcd;
+    }
   }
 }

@@ -40,8 +40,16 @@ final class ExternalFiles {
     return List.copyOf(consulted);
   }
 
+  boolean wasConsulted(Path path) {
+    return consulted.contains(belowRoot(path));
+  }
+
+  private Path belowRoot(Path path) {
+    return Path.of(root.toString(), path.toString());
+  }
+
   private Path consult(Path path) {
-    Path actual = Path.of(root.toString(), path.toString());
+    Path actual = belowRoot(path);
     consulted.add(actual);
     return actual;
   }

@@ -62,7 +62,7 @@ final class CompanionDefaults {
             "server-client",
             server.resolve("db/etcd"));
       }
-      // The manifest is moved away during a restore.
+      // The manifest may be anywhere during a restore.
       case "kubeadm", "kubespray" ->
           offerFiles(KUBEADM_PKI, "ca.crt", "healthcheck-client", Path.of("/var/lib/etcd"));
       case "systemd" ->
@@ -89,7 +89,8 @@ final class CompanionDefaults {
   private void offerSettings(ExternalEtcd etcd) {
     origin = new ValueOrigin(etcd.source().toString(), 0, "of etcd");
     offerEndpoints(etcd.endpoints());
-    etcd.hostPath("data-dir").ifPresent(dir -> offer(Keys.COMPANION_ETCD_DATA_DIR, dir.toString()));
+    etcd.dataDir().ifPresent(dir -> offer(Keys.COMPANION_ETCD_DATA_DIR, dir.toString()));
+    etcd.walDir().ifPresent(dir -> offer(Keys.COMPANION_ETCD_WAL_DIR, dir.toString()));
     Optional<Path> authority = etcd.hostPath("trusted-ca-file");
     if (authority.isPresent()) {
       offer(Keys.COMPANION_CA_CERT, authority.get().toString());

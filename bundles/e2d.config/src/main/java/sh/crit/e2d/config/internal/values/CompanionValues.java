@@ -72,7 +72,7 @@ final class CompanionValues {
     return urls.stream().distinct().toList();
   }
 
-  static Optional<Path> etcdDataDir(ValueParser values, Key<?> key) {
+  static Optional<Path> etcdDirectory(ValueParser values, Key<?> key) {
     return values.isOff(key) ? Optional.empty() : PathValues.path(values, key);
   }
 

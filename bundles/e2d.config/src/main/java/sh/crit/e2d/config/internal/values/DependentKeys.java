@@ -42,7 +42,8 @@ final class DependentKeys {
     put(Keys.COMPANION_CA_CERT, PathValues::path);
     put(Keys.COMPANION_CERT, PathValues::path);
     put(Keys.COMPANION_KEY, PathValues::path);
-    put(Keys.COMPANION_ETCD_DATA_DIR, CompanionValues::etcdDataDir);
+    put(Keys.COMPANION_ETCD_DATA_DIR, CompanionValues::etcdDirectory);
+    put(Keys.COMPANION_ETCD_WAL_DIR, CompanionValues::etcdDirectory);
     put(Keys.COMPANION_EXTRA_PATHS, CompanionValues::extraPaths);
   }
 

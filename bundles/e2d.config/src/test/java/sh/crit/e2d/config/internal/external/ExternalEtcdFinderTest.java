@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExternalEtcdFinderTest {
   private static final String UNIT = "/lib/systemd/system/etcd.service";
@@ -38,7 +40,7 @@ class ExternalEtcdFinderTest {
 
   private void assertFinds(String of, String endpoint, String dataDir) {
     assertEquals(List.of(endpoint), find(of).endpoints());
-    assertEquals(Optional.of(Path.of(dataDir)), find(of).hostPath("data-dir"));
+    assertEquals(Optional.of(Path.of(dataDir)), find(of).dataDir());
   }
 
   @Test
@@ -124,6 +126,74 @@ class ExternalEtcdFinderTest {
         """);
     assertEquals(List.of("https://a:1", "https://b:1"), find("kubespray").endpoints());
     assertEquals(Optional.of(Path.of("/etc/ssl/k")), find("kubespray").hostPath("key-file"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --name=a                      | ETCD_NAME=a           | /srv/a.etcd       | /srv/a.etcd/member/wal
+          --wal-dir /fast/wal           | ETCD_DATA_DIR=/data   | /data             | /fast/wal
+          --data-dir=data               | ETCD_WAL_DIR=../wal/  | /srv/data         | /wal
+          --config-file=/etc/etcd.yaml  | ETCD_WAL_DIR=/ignored | /srv/default.etcd | /srv/log
+          """)
+  void theUnitAndItsFilesTellWhereTheStateIs(String flags, String variable, Path data, Path wal)
+      throws IOException {
+    write(
+        UNIT,
+        "[Service]\nWorkingDirectory=/srv\nEnvironmentFile=/etc/etcd.env\nExecStart=etcd " + flags);
+    write("/etc/etcd.env", "ETCD_LISTEN_CLIENT_URLS=http://a:1\n" + variable);
+    write("/etc/etcd.yaml", "listen-client-urls: http://a:1\nwal-dir: log");
+    for (String of : List.of("systemd", "kubespray")) {
+      assertEquals(Optional.of(data), find(of).dataDir());
+      assertEquals(Optional.of(wal), find(of).walDir());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --data-dir=/data     | A                | b               | /srv/etcd              | /srv/etcd/member/wal
+          --wal-dir=/log/wal   | ETCD_DATA_DIR    | /data           | /srv/etcd              | /fast/wal
+          --name=a             | ETCD_WAL_DIR     | /log            | /srv/etcd/a.etcd       | /fast
+          --wal-dir=$(BASE)/w  | BASE             | /log            | /srv/etcd/default.etcd | /fast/w
+          --wal-dir=/unmounted | ETCD_DATA_DIR    | /data           | /srv/etcd              |
+          --wal-dir=/ignored   | ETCD_CONFIG_FILE | /data/etcd.conf | /srv/etcd/d            | /fast/conf
+          """)
+  void aPodsStateIsFoundOnTheHostWhileItIsStopped(
+      String flag, String variable, String value, Path data, Path wal) throws IOException {
+    write(
+        "/srv/etcd/etcd.conf",
+        "{listen-client-urls: 'http://a:1', data-dir: d, wal-dir: /log/conf}");
+    write(
+        "/etc/kubernetes/stopped/etcd.yaml",
+        """
+        spec:
+          containers:
+          - command: [etcd, "--listen-client-urls=http://a:1", "%s"]
+            env: [{name: %s, value: %s}]
+            workingDir: /data
+            volumeMounts: [{name: data, mountPath: /data}, {name: log, mountPath: /log}]
+          volumes: [{name: data, hostPath: {path: /srv/etcd}}, {name: log, hostPath: {path: /fast}}]
+        """
+            .formatted(flag, variable, value));
+    assertEquals(Optional.of(data), find("kubeadm").dataDir());
+    assertEquals(Optional.ofNullable(wal), find("kubeadm").walDir());
+  }
+
+  @Test
+  void anAdvertisedLoadBalancerIsNotTheEndpoint() throws IOException {
+    write(
+        "/etc/etcd.env",
+        """
+        ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:1
+        ETCD_ADVERTISE_CLIENT_URLS=https://balancer:1,https://own:1
+        ETCD_INITIAL_ADVERTISE_PEER_URLS=https://own:2
+        """);
+    assertEquals(List.of("https://own:1"), find("kubespray").endpoints());
   }
 
   @Test

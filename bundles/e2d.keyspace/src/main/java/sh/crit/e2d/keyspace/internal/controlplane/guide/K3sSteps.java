@@ -59,7 +59,11 @@ final class K3sSteps {
                 .formatted(system, text.snapshot())
             + " --data-dir=%s --token=\"$(cat %s)\"".formatted(dataDir, tokenFile));
     commands.add("systemctl enable --now " + (system.equals("k3s") ? "k3s" : "rke2-server"));
-    text.comment("If the service has flags, add them to the reset command.");
+    text.comment(
+        """
+        If the service has flags, add them to the reset command. Remove any data-dir or wal-dir
+        from its --etcd-arg, because the reset restores only into server/db/etcd.
+        """);
     text.block(commands);
   }
 
@@ -69,7 +73,8 @@ final class K3sSteps {
     text.list(
         """
         Copy these from files/ to their old paths. In the configuration, remove server:, token:
-        and token-file:, and update the name and the addresses of the node:
+        and token-file:, and any data-dir or wal-dir in etcd-arg:. Update the name and the
+        addresses of the node:
         """,
         others);
     List<String> commands = new ArrayList<>();
@@ -77,6 +82,10 @@ final class K3sSteps {
         .filter(path -> path.startsWith("/etc/rancher/" + system + "/config.yaml"))
         .filter(StepsText::isPlainPath)
         .forEach(path -> commands.add("ls " + StepsText.word(path) + " >/dev/null"));
+    commands.add(
+        StepsText.require(
+            "! grep -rqs '^[^#]*wal-dir' /etc/rancher/" + system + "/config.yaml*",
+            "Remove wal-dir from etcd-arg"));
     return commands;
   }
 }

@@ -29,7 +29,7 @@ final class KubeadmDefaults {
           Pattern.COMMENTS);
   private static final Pattern IDENTITY =
       Pattern.compile(
-          "advertise-address|name|data-dir|initial-cluster(-state)?|force-new-cluster"
+          "advertise-address|name|(data|wal)-dir|config-file|initial-cluster(-state)?|force-new-cluster"
               + "|(initial-advertise|advertise|listen)-(client|peer)-urls");
   private static final Pattern VOLUMES =
       Pattern.compile(

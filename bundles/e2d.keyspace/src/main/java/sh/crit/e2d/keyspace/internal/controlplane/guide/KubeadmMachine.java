@@ -94,8 +94,8 @@ final class KubeadmMachine {
     return pod("etcd").flatMap(pod -> pod.flag("name")).orElse(files.node());
   }
 
-  String dataDir() {
-    return pod("etcd").flatMap(pod -> pod.hostPath("data-dir")).orElse("/var/lib/etcd");
+  EtcdDirectories etcdDirectories() {
+    return pod("etcd").map(EtcdDirectories::of).orElse(EtcdDirectories.USUAL);
   }
 
   boolean hasExternalCa() {

@@ -2,6 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The steps for kubeadm and kubespray. Both variants run kubeadm init, because the kubelet's
@@ -9,6 +10,10 @@ import java.util.List;
  */
 final class KubeadmSteps {
   private static final String OPTIONS = " --config kubeadm.yaml --node-name=\"$NODE\"";
+
+  /** Preflight checks come before any change, so that the block can be repeated if one fails. */
+  private static final String PREFLIGHT =
+      "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
 
   /** Skipping only the addons would upload a configuration in which they are disabled. */
   private static final String SKIPPED_AT_NEW_ADDRESS = "preflight,upload-config/kubeadm,addon";
@@ -91,6 +96,11 @@ final class KubeadmSteps {
         flags and host paths of the saved manifests, but no other edits and no volumes of etcd.
         The new Node gets the NoSchedule taint of a control plane.
         """);
+    EtcdDirectories saved = machine.etcdDirectories();
+    if (!machine.hasExternalEtcd() && !saved.equals(saved.regenerated())) {
+      text.comment(
+          "B drops the wal-dir and config-file of etcd, which keeps its WAL with its data.");
+    }
     String host = endpointHost();
     if (host.isEmpty() || machine.oldAddresses().contains(host)) {
       text.comment(
@@ -110,20 +120,12 @@ final class KubeadmSteps {
         "sed -i \"s/^  advertiseAddress: .*/  advertiseAddress: '$ADDRESS'/\" kubeadm.yaml");
     String copy =
         text.copy(oldAddress ? "old-address.list" : "new-address.list", machine.copied(oldAddress));
-    // Preflight checks come before any change, so that the block can be repeated if one fails.
-    String preflight =
-        "kubeadm init phase preflight --config kubeadm.yaml --ignore-preflight-errors=";
     if (machine.hasExternalEtcd()) {
       commands.add(StepsText.requireVariables("RESTORED"));
-      commands.add(preflight + "ExternalEtcdVersion,ExternalEtcdClientCertificates");
+      commands.add(PREFLIGHT + "ExternalEtcdVersion,ExternalEtcdClientCertificates");
     } else {
-      String dataDir = text.dataDirectory(machine.dataDir(), "/var/lib/etcd", commands);
-      commands.add(
-          preflight + StepsText.word("DirAvailable-" + machine.dataDir().replace('/', '-')));
-      String url = "https://" + (machine.address().contains(":") ? "[$ADDRESS]" : "${ADDRESS}");
-      commands.addAll(
-          text.restoreEtcd(
-              dataDir, "\"$NODE\"", "\"" + url + ":2380\"", "\"$NODE=" + url + ":2380\""));
+      EtcdDirectories saved = machine.etcdDirectories();
+      restoreEtcd(oldAddress ? saved : saved.regenerated(), commands);
     }
     commands.add(copy);
     String skipped = oldAddress ? SKIPPED_AT_OLD_ADDRESS : SKIPPED_AT_NEW_ADDRESS;
@@ -133,6 +135,32 @@ final class KubeadmSteps {
             + " -l node-role.kubernetes.io/control-plane"
             + " --field-selector 'metadata.name!='\"$NODE\"");
     text.block(commands);
+  }
+
+  private void restoreEtcd(EtcdDirectories directories, List<String> commands) {
+    String dataDir = "\"$DATA_DIR\"";
+    Optional<String> walDir = Optional.of("\"$WAL_DIR\"");
+    if (directories.known()) {
+      dataDir = text.dataDirectory(directories.data(), EtcdDirectories.USUAL.data(), commands);
+      walDir =
+          directories.wal().map(path -> text.confirmed("WAL directory", "WAL_DIR", path, commands));
+    } else {
+      text.comment(
+          """
+          etcd.yaml does not show where etcd keeps its state. Set DATA_DIR and WAL_DIR to the host
+          paths of its data-dir and wal-dir. The default of the latter is DATA_DIR/member/wal.
+          """);
+      commands.add(StepsText.requireVariables("DATA_DIR", "WAL_DIR"));
+    }
+    commands.add(
+        PREFLIGHT + StepsText.word("DirAvailable-" + directories.data().replace('/', '-')));
+    String url = "https://" + (machine.address().contains(":") ? "[$ADDRESS]" : "${ADDRESS}");
+    commands.addAll(
+        text.restoreEtcd(
+            dataDir, "\"$NODE\"", "\"" + url + ":2380\"", "\"$NODE=" + url + ":2380\""));
+    if (walDir.isPresent()) {
+      commands.addAll(StepsText.replaceLog(dataDir, walDir.get()));
+    }
   }
 
   private List<String> guards(boolean oldAddress) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -35,14 +36,25 @@ final class KubeadmYaml {
     kubelet = load(facts.kubeletConfiguration());
     kubelet.putIfAbsent("apiVersion", "kubelet.config.k8s.io/v1beta1");
     kubelet.put("kind", "KubeletConfiguration");
-    adopt(KubeadmMachine.API_SERVER, child(cluster, "apiServer"));
-    adopt("kube-controller-manager", child(cluster, "controllerManager"));
-    adopt("kube-scheduler", child(cluster, "scheduler"));
+    adopt(KubeadmMachine.API_SERVER, child(cluster, "apiServer"), List.of());
+    adopt("kube-controller-manager", child(cluster, "controllerManager"), List.of());
+    adopt("kube-scheduler", child(cluster, "scheduler"), List.of());
     if (!machine.hasExternalEtcd()) {
-      Map<String, Object> etcd = child(child(cluster, "etcd"), "local");
-      adopt("etcd", etcd);
-      etcd.remove("extraVolumes"); // kubeadm has no such field for etcd.
-      etcd.put("dataDir", machine.dataDir());
+      adoptEtcd(child(child(cluster, "etcd"), "local"));
+    }
+  }
+
+  /** No setting may remain that sends etcd to other directories than the restored ones. */
+  private void adoptEtcd(Map<String, Object> etcd) {
+    EtcdDirectories directories = machine.etcdDirectories().regenerated();
+    adopt("etcd", etcd, directories.wal().map(path -> new Flag("wal-dir", path)).stream().toList());
+    etcd.remove("extraVolumes"); // kubeadm has no such field for etcd.
+    etcd.put("dataDir", directories.data());
+    if (etcd.get("extraEnvs") instanceof List<?> variables) {
+      variables.removeIf(
+          each ->
+              String.valueOf(mapping(each).get("name"))
+                  .matches("ETCD_(DATA_DIR|WAL_DIR|CONFIG_FILE)"));
     }
   }
 
@@ -91,13 +103,16 @@ final class KubeadmYaml {
     return found;
   }
 
-  private void adopt(String component, Map<String, Object> section) {
+  private void adopt(String component, Map<String, Object> section, List<Flag> added) {
     Optional<StaticPod> pod = machine.pod(component);
     if (pod.isEmpty()) {
       return;
     }
     List<Flag> flags =
-        pod.get().flags().stream().filter(flag -> !KubeadmDefaults.isIdentity(flag)).toList();
+        Stream.concat(
+                pod.get().flags().stream().filter(flag -> !KubeadmDefaults.isIdentity(flag)),
+                added.stream())
+            .toList();
     for (Flag flag : flags) {
       if (!KubeadmDefaults.includes(flag) && !contains(section.get("extraArgs"), flag)) {
         manualFlags.add(component + " --" + flag.name());

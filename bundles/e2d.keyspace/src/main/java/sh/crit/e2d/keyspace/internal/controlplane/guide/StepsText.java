@@ -91,13 +91,16 @@ final class StepsText {
 
   /** Returns the data directory as a word. Only the operator can choose an unusual one. */
   String dataDirectory(String stored, String usual, List<String> commands) {
-    if (stored.equals(usual)) {
-      return usual;
-    }
-    comment("The data directory was " + inert(stored) + ". Set DATA_DIR to it to confirm.");
-    String confirmed = isPlainPath(stored) ? "test \"${DATA_DIR:?}\" = " + word(stored) : "false";
-    commands.add(require(confirmed, "DATA_DIR is not the old data directory"));
-    return "\"$DATA_DIR\"";
+    return stored.equals(usual) ? usual : confirmed("data directory", "DATA_DIR", stored, commands);
+  }
+
+  /** Returns the shell variable in which the operator must repeat a stored path. */
+  String confirmed(String what, String variable, String stored, List<String> commands) {
+    comment("The %s was %s. Set %s to it to confirm.".formatted(what, inert(stored), variable));
+    String same =
+        isPlainPath(stored) ? "test \"${" + variable + ":?}\" = " + word(stored) : "false";
+    commands.add(require(same, variable + " is not the old " + what));
+    return "\"$" + variable + "\"";
   }
 
   /** Returns a command that copies saved files, and fails if one exists with other content. */
@@ -118,6 +121,20 @@ final class StepsText {
                 .formatted(ShellQuoting.word(tool.toString()), snapshot(), dataDir, name)
             + " --initial-advertise-peer-urls=%s --initial-cluster=%s".formatted(peerUrl, members),
         "mv -T %1$s/restored/member %1$s/member && rmdir %1$s/restored".formatted(dataDir));
+  }
+
+  /**
+   * Returns commands that move a restored member's log to etcd's wal-dir, and any old log aside.
+   * They move files, because that directory can be a mount point or a link.
+   */
+  static List<String> replaceLog(String dataDir, String walDir) {
+    return Stream.of(
+            "{ test %2$s -ef %1$s/member/wal || { former=%2$s-former-$(date +%%s)",
+            "  mkdir -p -m 700 %2$s \"$former\"",
+            "  find %2$s/ -maxdepth 1 -name '*.wal' -exec mv -t \"$former\" {} +",
+            "  mv %1$s/member/wal/*.wal %2$s && rmdir %1$s/member/wal; }; }")
+        .map(command -> command.formatted(dataDir, walDir))
+        .toList();
   }
 
   String snapshot() {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,8 +16,15 @@ import java.util.Optional;
  * @param name the pod's name
  * @param flags in the order of the command line, where a name may occur more than once
  * @param mounts the mounts of hostPath volumes
+ * @param workingDir empty if the manifest sets none
  */
-public record StaticPod(String name, String image, List<Flag> flags, List<Mount> mounts) {
+public record StaticPod(
+    String name,
+    String image,
+    List<Flag> flags,
+    List<Mount> mounts,
+    Map<String, String> environment,
+    String workingDir) {
   /** A flag without its dashes. The value of a bare flag is {@code true}. */
   public record Flag(String name, String value) {}
 
@@ -34,12 +42,28 @@ public record StaticPod(String name, String image, List<Flag> flags, List<Mount>
         .filter(container -> container.get("name").text().equals(name))
         .findFirst()
         .or(() -> containers.stream().findFirst())
-        .map(c -> new StaticPod(name, c.get("image").text(), flagsOf(c), mountsOf(c, volumes)));
+        .map(
+            c ->
+                new StaticPod(
+                    name,
+                    c.get("image").text(),
+                    flagsOf(c),
+                    mountsOf(c, volumes),
+                    environmentOf(c),
+                    c.get("workingDir").text()));
   }
 
   /** Returns the last value of a flag, given without dashes, unless that value is empty. */
   public Optional<String> flag(String flag) {
     return values(flag).stream().reduce((first, last) -> last).filter(value -> !value.isEmpty());
+  }
+
+  /** Returns a flag of etcd, or else its environment variable. */
+  public Optional<String> etcdSetting(String flag) {
+    String variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
+    return flag(flag)
+        .or(() -> Optional.ofNullable(environment.get(variable)))
+        .filter(value -> !value.isEmpty());
   }
 
   public List<String> values(String flag) {
@@ -53,7 +77,8 @@ public record StaticPod(String name, String image, List<Flag> flags, List<Mount>
 
   /** Translates a path in the container. Returns nothing if no hostPath volume contains it. */
   public Optional<String> onHost(String containerPath) {
-    String path = clean(containerPath);
+    String path =
+        clean(containerPath.startsWith("/") ? containerPath : workingDir + "/" + containerPath);
     return mounts.stream()
         .filter(mount -> (path + "/").startsWith(mount.mountPath() + "/"))
         .max(Comparator.comparingInt(mount -> mount.mountPath().length()))
@@ -91,6 +116,15 @@ public record StaticPod(String name, String image, List<Flag> flags, List<Mount>
       }
     }
     return List.copyOf(flags);
+  }
+
+  private static Map<String, String> environmentOf(YamlValue container) {
+    Map<String, String> variables = new HashMap<>();
+    container
+        .get("env")
+        .items()
+        .forEach(each -> variables.put(each.get("name").text(), each.get("value").text()));
+    return Map.copyOf(variables);
   }
 
   private static List<Mount> mountsOf(YamlValue container, YamlValue volumes) {

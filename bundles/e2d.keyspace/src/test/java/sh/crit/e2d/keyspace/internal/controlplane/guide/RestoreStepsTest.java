@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
@@ -114,6 +116,65 @@ class RestoreStepsTest {
     assertEquals(2, lines(guide, "ls /var/log/audit ").size());
     assertEquals(List.of(), lines(guide, "ls /etc/kubernetes/pki "));
     assertEquals(List.of(), lines(guide, "scheduler.conf"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --wal-dir=/log/w   | OTHER        | /fast/w     |
+          --wal-dir=/data/w  | OTHER        | /srv/etcd/w | /srv/etcd/w
+          --wal-dir=w        | OTHER        | /srv/etcd/w | /srv/etcd/w
+          --logger=zap       | ETCD_WAL_DIR | /fast       |
+          --config-file=/c   | OTHER        |             |
+          """)
+  void restoresTheLogWhereEachManifestExpectsIt(
+      String flag, String variable, String saved, String regenerated) {
+    String etcd =
+        """
+        spec:
+          containers:
+          - command: [etcd, --data-dir=/data, %s]
+            env: [{name: %s, value: /log}]
+            workingDir: /data
+            volumeMounts: [{name: etcd-data, mountPath: /data}, {name: log, mountPath: /log}]
+          volumes: [{name: etcd-data, hostPath: {path: /srv/etcd}}, {name: log, hostPath: {path: /fast}}]
+        """;
+    manifests(API_SERVER, etcd.formatted(flag, variable));
+    String stored = "etcd: {local: {extraEnvs: [{name: ETCD_WAL_DIR, value: /log}]}}";
+
+    RestoreGuide guide = guide("kubeadm", CLUSTER + stored, "first");
+
+    String confirmation =
+        saved == null ? "does not show where" : "WAL directory was " + saved + ".";
+    assertEquals(regenerated == null ? 1 : 2, lines(guide, confirmation).size());
+    assertEquals(regenerated == null ? 1 : 2, lines(guide, "*.wal \"$WAL_DIR\"").size());
+    YamlValue local = cluster(guide).get("etcd").get("local");
+    assertEquals(List.of(), local.get("extraEnvs").items());
+    assertEquals(
+        Stream.ofNullable(regenerated).toList(),
+        local.get("extraArgs").items().stream()
+            .filter(argument -> argument.get("name").text().matches("wal-dir|config-file"))
+            .map(argument -> argument.get("value").text())
+            .toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data/member/wal, 0", "fast/wal, 1", "new/wal, 0"})
+  void movesAnOldLogAside(String wal, long movedAside) throws Exception {
+    Files.writeString(Files.createDirectories(dir.resolve("fast/wal")).resolve("7.wal"), "old");
+    Files.writeString(Files.createDirectories(dir.resolve("data/member/wal")).resolve("0.wal"), "");
+    StepsText text = new StepsText(dir, dir, dir);
+    text.block(StepsText.replaceLog("data", wal));
+
+    assertEquals(0, shell("-c", String.join("\n", text.guide().lines())));
+
+    assertEquals(List.of("0.wal"), List.of(dir.resolve(wal).toFile().list()));
+    try (Stream<Path> all = Files.walk(dir)) {
+      assertEquals(
+          movedAside, all.filter(file -> file.toString().matches(".*-former-\\d+/7.wal")).count());
+    }
   }
 
   @Test
