@@ -22,7 +22,8 @@ import sh.crit.e2d.api.model.Member;
 @ProviderType
 public interface EtcdCluster {
   /**
-   * Proves the quorum with a linearizable read and reads the membership.
+   * Proves the quorum with a linearizable read and reads the membership. Of the client URLs that a
+   * member advertises, the reading has only the one that best reaches that member.
    *
    * @param endpoints client URLs to try, in this order; not empty
    * @param deadline for the whole call

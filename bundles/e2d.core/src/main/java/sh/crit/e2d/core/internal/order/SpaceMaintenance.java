@@ -205,7 +205,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     Map<Member, MemberStatus> healthy = new HashMap<>();
     for (Member member : cluster.reading().members()) {
       String url = member.clientUrls().stream().findFirst().orElse("");
-      if (!member.learner() && !url.isEmpty() && control.serves(url, DEADLINE)) {
+      if (!member.learner() && cluster.answers(member) && control.serves(url, DEADLINE)) {
         healthy.put(member, parts.cluster().status(url, DEADLINE));
       }
     }

@@ -22,6 +22,7 @@ final class ClusterClient implements EtcdCluster {
   /** Field 12 of a status, {@code dbSizeQuota}, which etcd sends since version 3.6. */
   private static final int QUOTA_FIELD = 12;
 
+  private final ClientUrlChooser urls = new ClientUrlChooser(this::status);
   private final ChannelPool channels;
   private final AnyMember any;
   private final LongSupplier quota;
@@ -39,12 +40,13 @@ final class ClusterClient implements EtcdCluster {
 
   @Override
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
+    Deadline end = Deadline.after(deadline);
     ClusterReading reading =
         any.member("etcd.read", endpoints, deadline, true, ClusterClient::reading);
     if (root.isPresent()) {
       root.get().protect(reading, channels);
     }
-    return reading;
+    return urls.narrow(reading, end);
   }
 
   @Override
