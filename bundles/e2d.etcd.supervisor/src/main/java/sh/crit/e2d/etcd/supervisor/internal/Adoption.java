@@ -17,6 +17,7 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.etcd.data.internal.LogCoverage;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
 import sh.crit.e2d.etcd.internal.program.EtcdSelector;
@@ -60,6 +61,7 @@ final class Adoption {
     }
     if (running.getAsLong() == 0 && origin.isForeign()) {
       forgetLastStart();
+      requireCurrentLog();
     }
     Optional<AdoptionPlan> plan = unconfirmed();
     if (plan.isPresent()) {
@@ -68,6 +70,15 @@ final class Adoption {
           WaitingState.ADOPTION.code(),
           files.member().toString(),
           plan.get().refusal());
+    }
+  }
+
+  /** etcd would skip new writes until an outdated log has caught up with the database. */
+  private void requireCurrentLog() throws E2dException {
+    if (LogCoverage.isBehindDatabase(files.member())) {
+      throw refused(
+          "the log in %s is missing or ends before the data; if the old etcd ran with --wal-dir, put that directory in its place; otherwise start and stop the old etcd once"
+              .formatted(files.member().resolve("wal")));
     }
   }
 
