@@ -181,7 +181,8 @@ public final class ApplianceService implements ClusterManager {
         .map(snapshot -> status.local(snapshot, stopping))
         .orElseGet(status::starting)
         .withAilments(ailments())
-        .withRestores(restores());
+        .withRestores(restores())
+        .with(standby.get());
   }
 
   @Override
