@@ -2,6 +2,8 @@ package sh.crit.e2d.db;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.testing.EtcdBackup;
 import sh.crit.e2d.db.testing.SharedEtcd;
+import sh.crit.e2d.db.watch.Watch;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
@@ -94,6 +97,24 @@ class GrpcProxyTest {
   @Test
   void aRestartDoesNotRepeatTheTransaction() {
     assertEquals(1, attemptsToDeleteAcross(backup -> restart()));
+  }
+
+  /** The proxy would merge their watches, and tell the later ones no cluster ID. */
+  @Test
+  void watchesOfOneTableAreNotReset() {
+    awaitProxy();
+    try (E2db db = E2db.connect(proxied)) {
+      E2dbTable<Score> scores = db.table(Score.class);
+      try (Watch<Score> first = scores.query().watch();
+          Watch<Score> second = scores.query().watch()) {
+        int id = 0;
+        for (Watch<Score> watch : List.of(first, second)) {
+          assertTrue(watch.next(Duration.ofMinutes(1)).orElseThrow().reset());
+          scores.insert(new Score(++id, 1));
+          assertFalse(watch.next(Duration.ofMinutes(1)).orElseThrow().reset());
+        }
+      }
+    }
   }
 
   private int attemptsToDeleteAcross(Consumer<EtcdBackup> outage) {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.testing.SharedEtcd;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -25,6 +27,8 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 class LimitsTest {
   record Row(
       @Id int id, @Index int group, @Index(holds = Index.Holds.KEY) int other, String text) {}
+
+  record Item(@Id int id) {}
 
   private E2db db;
   private E2dbTable<Row> rows;
@@ -74,6 +78,30 @@ class LimitsTest {
     // One token, and three keys for each row.
     db.execute(tx -> IntStream.range(0, 42).forEach(i -> tx.in(rows).insert(row(i))));
     assertEquals(42, rows.count());
+  }
+
+  /** With the marker and the description, 124 inserts leave two compares for what was read. */
+  @ParameterizedTest
+  @CsvSource({"0, false, 125", "1, false, 124", "8, false, 117", "9, false, 124", "150, true, 124"})
+  void gapsAndTheNewestKeyDoNotCountAgainstTheLimit(int found, boolean count, int inserts) {
+    fill(200);
+    rows.delete(199);
+    rows.insert(new Row(-1, 0, 0, "newest"));
+    E2dbTable<Item> items = db.table(Item.class);
+    int from = found == 0 ? 1000 : -1;
+    Query<Row> query = rows.where(Filter.between(Row::id, from, from + Math.max(found, 1) - 1));
+    int[] runs = new int[1];
+    db.execute(
+        tx -> {
+          assertEquals(found, count ? query.count() : query.list().size());
+          // The second table's description takes a compare too.
+          IntStream.range(1, inserts).forEach(i -> tx.in(items).insert(new Item(i)));
+          if (++runs[0] == 1 && found > 0) {
+            apart(() -> rows.update(new Row(-1, 0, 0, "changed")));
+          }
+        });
+    assertEquals(found > 0 ? 2 : 1, runs[0]);
+    assertEquals(inserts - 1, items.count());
   }
 
   @Test

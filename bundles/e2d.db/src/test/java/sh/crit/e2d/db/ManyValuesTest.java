@@ -92,6 +92,22 @@ class ManyValuesTest {
   }
 
   @Test
+  void aCommitAsksForNothingButTheRowsThatWereRead() {
+    Query<Row> few = rows.where(Filter.eq(Row::group, 5));
+    Query<Row> many = rows.where(Filter.lt(Row::group, 30));
+    List<Runnable> reads = List.of(few::list, few::count, many::list, many::count);
+    for (Runnable read : reads) {
+      long before = requests();
+      db.execute(
+          tx -> {
+            read.run();
+            tx.in(rows).insert(row(1000 + reads.indexOf(read)));
+          });
+      assertEquals(2, requests() - before);
+    }
+  }
+
+  @Test
   void rowsAreInOrderAcrossPages() {
     List<Integer> groups = new ArrayList<>(numbers(0, 200));
     Collections.shuffle(groups, new java.util.Random(7));

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,6 +31,7 @@ import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.cache.Cache;
 import sh.crit.e2d.db.cache.Live;
 import sh.crit.e2d.db.lock.HeldLock;
+import sh.crit.e2d.db.lock.Locks;
 import sh.crit.e2d.db.testing.EtcdBackup;
 import sh.crit.e2d.db.testing.HoldingProxy;
 import sh.crit.e2d.db.testing.SharedEtcd;
@@ -412,6 +414,29 @@ class RestoreTest {
       }
     }
     assertEquals(List.of("0", "1", "2", "3", "4"), seen);
+  }
+
+  /** The long leases are not renewed during the test, so no renewal reports their loss. */
+  @Test
+  void aWaiterWhoseTicketWasLostJoinsTheQueueAgain() throws Exception {
+    EtcdBackup backup = EtcdBackup.of(etcd);
+    Locks locks = db.locks(Duration.ofHours(1));
+    assertTrue(locks.acquire("nightly", TIMEOUT).isPresent());
+    CompletableFuture<HeldLock> waiter =
+        CompletableFuture.supplyAsync(
+            () -> locks.acquire("nightly", TIMEOUT.multipliedBy(4)).orElseThrow());
+    await().atMost(TIMEOUT).until(() -> tickets() == 2);
+    backup.restoreAsE2d();
+    HeldLock lock = waiter.get();
+    db.execute(tx -> tx.holding(lock));
+    assertEquals(1, tickets());
+  }
+
+  private long tickets() {
+    return etcd.etcdctl("get", "--prefix", "--keys-only", "/e2db/default/lock/")
+        .lines()
+        .filter(line -> !line.isBlank())
+        .count();
   }
 
   @Test

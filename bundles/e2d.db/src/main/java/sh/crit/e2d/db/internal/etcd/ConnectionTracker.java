@@ -14,8 +14,7 @@ import java.util.function.Supplier;
  * Holds a random ID that changes with every reconnect. Safe for use by several threads.
  *
  * <p>A gRPC proxy keeps the connection open during a restore, so the ID also changes if a response
- * header shows one. A restore that repeats the cluster ID, the term and the revision stays hidden.
- * So does one during which the proxy holds a write and then delivers it.
+ * header shows one.
  */
 final class ConnectionTracker {
   /** Less than any restore takes. */

@@ -7,6 +7,8 @@ import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseRevokeResponse;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
@@ -137,8 +139,10 @@ public final class Etcd implements AutoCloseable {
   public boolean answers(ByteString key) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(key).setCountOnly(true).setSerializable(true).build();
+    // etcd's gRPC proxy would answer a plain range request from its cache.
+    TxnRequest txn = TxnRequest.newBuilder().addSuccess(Requests.range(request)).build();
     try {
-      return read(PROBE, (channel, millis) -> kv(channel, millis).range(request)).hasHeader();
+      return read(PROBE, (channel, millis) -> kv(channel, millis).txn(txn)).hasHeader();
     } catch (E2dbException e) {
       if (e.reason() != Reason.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
         throw e;
@@ -171,7 +175,7 @@ public final class Etcd implements AutoCloseable {
   public TxnResponse once(TxnRequest request, Runnable precondition) throws OutcomeUnknown {
     Attempts attempts = new Attempts(timeout);
     while (true) {
-      if (!connection.isConnected(channel()) || (proxied && connection.isIdle())) {
+      if (!connection.isConnected(channel()) || mayHaveStaleLogin()) {
         // Unlike the write, a read can be repeated if etcd hangs on a login from before a restore.
         revision(request.getCompare(0).getKey());
       }
@@ -197,6 +201,11 @@ public final class Etcd implements AutoCloseable {
     }
   }
 
+  /** An HTTP/2 proxy keeps the connection open during a restore, which invalidates logins. */
+  private boolean mayHaveStaleLogin() {
+    return proxied && user.isNamed() && connection.isIdle();
+  }
+
   private TxnResponse txn(ManagedChannel channel, long millis, TxnRequest request) {
     Supplier<TxnResponse> call = () -> kv(channel, millis).txn(request);
     // A member answers a transaction without operations from its own data, which may be stale.
@@ -212,6 +221,15 @@ public final class Etcd implements AutoCloseable {
             LeaseGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()));
+  }
+
+  /** Returns the remaining whole seconds of a lease, which are -1 if it does not exist. */
+  public LeaseTimeToLiveResponse timeToLive(long lease) {
+    return read(
+        (channel, millis) ->
+            LeaseGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()));
   }
 
   /** Revokes a lease, which deletes its keys. */

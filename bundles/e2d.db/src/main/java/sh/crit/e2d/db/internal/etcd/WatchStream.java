@@ -13,12 +13,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 
 /**
  * A watch of a range at one member, until the connection breaks. One thread reads; any thread may
@@ -68,7 +70,7 @@ public final class WatchStream implements AutoCloseable {
             .setCreateRequest(
                 WatchCreateRequest.newBuilder()
                     .setKey(from)
-                    .setRangeEnd(to)
+                    .setRangeEnd(unique(to))
                     .setStartRevision(start)
                     .setPrevKv(true)
                     .setProgressNotify(true)
@@ -77,6 +79,15 @@ public final class WatchStream implements AutoCloseable {
                             .addField(ASK_FOR_FRAGMENTS, Field.newBuilder().addVarint(1).build())
                             .build()))
             .build());
+  }
+
+  /**
+   * Extends a range by keys that never exist. etcd's gRPC proxy merges watches of the same range.
+   * It then omits the cluster ID, and after a compaction or a restore, it attaches new watches to
+   * one that has ended, so that they never get an event.
+   */
+  private static ByteString unique(ByteString to) {
+    return KeyBytes.after(to).concat(ByteString.copyFromUtf8(UUID.randomUUID().toString()));
   }
 
   private void logIn() throws StreamBrokenException {

@@ -33,7 +33,7 @@ final class LockQueue {
   /** Waits until the ticket is the first; empty if that takes longer than the timeout. */
   Optional<LockTicket> first(ByteString value, Duration timeout) {
     long end = ArgumentChecks.end(timeout, "E2db.locks");
-    if (timeout.isZero() && !readTicket(0, SortOrder.ASCEND).getKvsList().isEmpty()) {
+    if (timeout.isZero() && !leader().getKvsList().isEmpty()) {
       return Optional.empty();
     }
     do {
@@ -56,11 +56,15 @@ final class LockQueue {
 
   private boolean awaitTurn(LockTicket ticket, long end) {
     while (ticket.isKept()) {
-      RangeResponse before = readTicket(ticket.token() - 1, SortOrder.DESCEND);
-      if (before.getKvsCount() == 0) {
+      RangeResponse last = readTickets(ticket.token(), SortOrder.DESCEND, 2);
+      if (last.getKvsCount() == 0 || !last.getKvs(0).getKey().equals(ticket.key())) {
+        // A restore has removed the ticket, and its next renewal has not noticed that yet.
+        return false;
+      }
+      if (last.getKvsCount() == 1) {
         return ticket.isKept();
       }
-      if (!awaitGone(before.getKvs(0), before.getHeader().getRevision(), ticket, end)) {
+      if (!awaitGone(last.getKvs(1), last.getHeader().getRevision(), ticket, end)) {
         return false;
       }
     }
@@ -94,11 +98,11 @@ final class LockQueue {
   }
 
   /**
-   * Reads one ticket of the queue.
+   * Reads tickets from one end of the queue.
    *
    * @param newest considers only tickets created up to this revision; 0 for all
    */
-  private RangeResponse readTicket(long newest, SortOrder order) {
+  private RangeResponse readTickets(long newest, SortOrder order, int limit) {
     return etcd.range(
         RangeRequest.newBuilder()
             .setKey(prefix)
@@ -106,13 +110,13 @@ final class LockQueue {
             .setMaxCreateRevision(newest)
             .setSortTarget(SortTarget.CREATE)
             .setSortOrder(order)
-            .setLimit(1)
+            .setLimit(limit)
             .build());
   }
 
   /** Returns the first ticket, and the revision at which it was read. */
   RangeResponse leader() {
-    return readTicket(0, SortOrder.ASCEND);
+    return readTickets(0, SortOrder.ASCEND, 1);
   }
 
   /** Watches the queue after a revision. */

@@ -1,7 +1,6 @@
 package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -26,12 +25,12 @@ import sh.crit.e2d.db.internal.txn.WriteSet.Change;
  * one thread.
  */
 public final class Attempt implements Reader {
-  /** For the comparison of a range etcd reads all its keys, and serves nothing else meanwhile. */
-  private static final long MAX_COMPARED = 10_000;
+  /** A count also lists this many keys, so that a commit need not ask for the newest one. */
+  private static final int LISTED_BY_COUNT = 100;
 
   private final Etcd etcd;
   private final SnapshotReader snapshot;
-  private final ReadSet read = new ReadSet();
+  private final ReadSet read;
 
   /** Single keys at the revision of this attempt, so that none is read twice. */
   private final Map<ByteString, RangeResponse> seen = new HashMap<>();
@@ -51,31 +50,11 @@ public final class Attempt implements Reader {
     this.etcd = etcd;
     this.numbers = new FieldNumbers(etcd);
     this.snapshot = new SnapshotReader(etcd, operationLimit, 0, OpenTable::state);
+    this.read = new ReadSet(snapshot);
   }
 
   ReadSet read() {
     return read;
-  }
-
-  /**
-   * Returns the compares for everything that was read. If there are too many, wider ranges are
-   * compared instead, unless etcd would have to read too much.
-   *
-   * @param most maximum number of compares
-   */
-  List<Compare> compares(int most) {
-    List<Compare> compares = read.compares(revision());
-    if (compares.size() <= most) {
-      return compares;
-    }
-    List<KeyRange> wider = read.wider(most);
-    List<Compare> fewer = read.compares(wider, revision());
-    return fewer.size() <= most && snapshot.count(wider) <= MAX_COMPARED ? fewer : compares;
-  }
-
-  /** The compares of a range only notice newer rows, but a restore brings back older ones. */
-  void verifyReads() {
-    snapshot.verify();
   }
 
   Collection<WriteSet> written() {
@@ -132,16 +111,22 @@ public final class Attempt implements Reader {
   @Override
   public List<RangeResponse> ranges(OpenTable table, List<RangeRequest.Builder> requests) {
     use(table);
-    return snapshot.ranges(table, requests);
+    return snapshot.rangesWithRemovals(table, requests.stream().map(Attempt::listing).toList());
+  }
+
+  private static RangeRequest.Builder listing(RangeRequest.Builder request) {
+    return request.getCountOnly()
+        ? request.clone().setCountOnly(false).setKeysOnly(true).setLimit(LISTED_BY_COUNT)
+        : request;
   }
 
   @Override
   public void rely(OpenTable table, RangeRequest.Builder request, RangeResponse answer) {
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
     if (request.getCountOnly()) {
-      read.counted(range, table.removals());
+      read.counted(table, range, answer.getKvsList(), !answer.getMore());
     } else {
-      read.range(reached(range, request, answer), table.removals(), answer.getKvsList());
+      read.range(table, reached(range, request, answer), answer.getKvsList());
     }
   }
 
@@ -170,7 +155,7 @@ public final class Attempt implements Reader {
       RangeResponse one = found.get(i);
       seen.put(fresh.get(i), one);
       long changed = one.getKvsCount() == 0 ? 0 : one.getKvs(0).getModRevision();
-      read.key(fresh.get(i), table.removals(), changed);
+      read.key(table, fresh.get(i), changed);
     }
     return keys.stream().map(seen::get).toList();
   }
@@ -331,7 +316,7 @@ public final class Attempt implements Reader {
 
   /** Makes the commit depend on a key being unchanged since {@link #peek}. */
   public void rely(OpenTable table, ByteString key, Optional<KeyValue> found) {
-    read.key(key, table.removals(), found.map(KeyValue::getModRevision).orElse(0L));
+    read.key(table, key, found.map(KeyValue::getModRevision).orElse(0L));
   }
 
   /**

@@ -45,9 +45,6 @@ final class Commit {
     attempt.guards().forEach(this::guard);
     attempt.tables().forEach(this::table);
     attempt.written().forEach(this::writes);
-    if (!isEmpty()) {
-      compares.addAll(attempt.compares(limits.operations() - 1 - compares.size()));
-    }
   }
 
   /** Whether the commit needs no request to etcd. */
@@ -134,15 +131,15 @@ final class Commit {
    * @throws E2dbException TOO_LARGE
    */
   TxnRequest request(IdempotencyTokens.Mark mark, ByteString transaction) {
-    TxnRequest request =
-        TxnRequest.newBuilder()
-            .addCompare(Requests.changedAt(mark.key(), mark.revision()))
-            .addAllCompare(compares)
-            .addSuccess(Requests.put(mark.key(), transaction, mark.lease()))
-            .addAllSuccess(success)
-            .addFailure(Requests.getKeyOnly(mark.key()))
-            .addAllFailure(failure)
-            .build();
+    TxnRequest request = request(mark, transaction, attempt.read().compares());
+    if (mayFitWithFewerCompares(request)) {
+      request =
+          attempt
+              .read()
+              .widerCompares(limits.operations() - 1 - compares.size(), compares)
+              .map(wider -> request(mark, transaction, wider))
+              .orElse(request);
+    }
     if (request.getCompareCount() > limits.operations()
         || request.getSuccessCount() > limits.operations()) {
       throw tooLarge(
@@ -163,6 +160,29 @@ final class Commit {
               + " (every index stores a copy of the row unless it is declared to store keys)");
     }
     return request;
+  }
+
+  private TxnRequest request(
+      IdempotencyTokens.Mark mark, ByteString transaction, List<Compare> reads) {
+    Set<Compare> all = new LinkedHashSet<>(compares);
+    all.addAll(reads);
+    return TxnRequest.newBuilder()
+        .addCompare(Requests.changedAt(mark.key(), mark.revision()))
+        .addAllCompare(all)
+        .addSuccess(Requests.put(mark.key(), transaction, mark.lease()))
+        .addAllSuccess(success)
+        .addFailure(Requests.getKeyOnly(mark.key()))
+        .addAllFailure(failure)
+        .build();
+  }
+
+  private boolean mayFitWithFewerCompares(TxnRequest request) {
+    boolean tooLarge =
+        request.getCompareCount() > limits.operations()
+            || request.getSerializedSize() > limits.bytes();
+    return tooLarge
+        && request.getSuccessCount() <= limits.operations()
+        && !attempt.read().isEmpty();
   }
 
   private E2dbException tooLarge(String what) {

@@ -51,7 +51,7 @@ final class ReadLog {
    *
    * @throws E2dbException COMPACTED if a restore has changed an answer
    */
-  void verify() {
+  private void verify() {
     int current = etcd.connection();
     if (current != connection) {
       logLatest();

@@ -4,108 +4,183 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.db.internal.etcd.Requests;
+import sh.crit.e2d.db.internal.key.KeyBytes;
 
-/** What a transaction has read, as compares that fail if it has changed. */
+/**
+ * What a transaction has read, as compares that fail if it has changed.
+ *
+ * <p>A restore brings back older data, so it is not enough to require that nothing is newer than
+ * the reads. The compares require equality, which is exact as long as etcd never reuses a revision.
+ */
 final class ReadSet {
   /** Up to this many keys of a range are compared individually, which causes fewer conflicts. */
   private static final int SINGLY = 8;
 
+  /** For the comparison of a range etcd reads all its keys, and serves nothing else meanwhile. */
+  private static final long MAX_COMPARED = 10_000;
+
+  private final SnapshotReader snapshot;
+
+  /** The revision of each key's last change; 0 if the key does not exist. */
   private final Map<ByteString, Long> keys = new LinkedHashMap<>();
-  private final Set<KeyRange> ranges = new LinkedHashSet<>();
 
-  /** For the tables that were read, the keys that are written whenever something is deleted. */
-  private final Set<ByteString> tables = new LinkedHashSet<>();
+  /** Ranges whose keys are all in {@link #keys}, with the gaps between these keys. */
+  private final Map<KeyRange, List<KeyRange>> smallRanges = new LinkedHashMap<>();
 
-  /** The deletion markers that must be compared, because no other compare covers their keys. */
-  private final Set<ByteString> removals = new LinkedHashSet<>();
+  /** All other ranges, and the removals keys of their tables. */
+  private final Set<KeyRange> largeRanges = new LinkedHashSet<>();
+
+  /** The large ranges that were not read completely, so that their newest key is unknown. */
+  private final Set<KeyRange> unlisted = new LinkedHashSet<>();
+
+  /** The removals keys of all tables that were read. */
+  private final Set<KeyRange> removals = new LinkedHashSet<>();
+
+  /** The newest key that was read in a large range. */
+  private KeyValue newest = KeyValue.getDefaultInstance();
+
+  ReadSet(SnapshotReader snapshot) {
+    this.snapshot = snapshot;
+  }
 
   boolean isEmpty() {
-    return keys.isEmpty() && ranges.isEmpty();
-  }
-
-  /**
-   * A key and the revision of its last change; 0 if it does not exist.
-   *
-   * @param removalsKey is written whenever a key of the table is deleted, because compares of a
-   *     range do not notice deletions
-   */
-  void key(ByteString key, ByteString removalsKey, long revision) {
-    keys.put(key, revision);
-    tables.add(removalsKey);
-  }
-
-  /** A range with all its keys. */
-  void range(KeyRange range, ByteString removalsKey, List<KeyValue> found) {
-    if (range.isSingle()) {
-      key(range.from(), removalsKey, found.isEmpty() ? 0 : found.get(0).getModRevision());
-      return;
-    }
-    ranges.add(range);
-    if (found.size() <= SINGLY) {
-      found.forEach(kv -> key(kv.getKey(), removalsKey, kv.getModRevision()));
-      tables.add(removalsKey);
-    } else {
-      counted(range, removalsKey);
-    }
-  }
-
-  /** A range of which only the number of keys is known. */
-  void counted(KeyRange range, ByteString removalsKey) {
-    ranges.add(range);
-    tables.add(removalsKey);
-    removals.add(removalsKey);
-  }
-
-  /**
-   * Returns the compares.
-   *
-   * @param revision at which everything was read
-   */
-  List<Compare> compares(long revision) {
-    List<Compare> compares = new ArrayList<>();
-    keys.forEach((key, changed) -> compares.add(Requests.changedAt(key, changed)));
-    compares.addAll(compares(ranges, removals, revision));
-    return compares;
-  }
-
-  /**
-   * Returns the compares for wider ranges that cover everything that was read.
-   *
-   * @param wider the result of {@link #wider}
-   */
-  List<Compare> compares(List<KeyRange> wider, long revision) {
-    return compares(wider, tables, revision);
-  }
-
-  private static List<Compare> compares(
-      Iterable<KeyRange> ranges, Iterable<ByteString> removals, long revision) {
-    List<Compare> compares = new ArrayList<>();
-    for (KeyRange range : ranges) {
-      compares.add(Requests.unchangedSince(range.from(), range.to(), revision));
-    }
-    removals.forEach(key -> compares.add(Requests.unchangedSince(key, revision)));
-    return compares;
-  }
-
-  /**
-   * Returns ranges that cover everything that was read and need fewer compares, but cause more
-   * conflicts.
-   *
-   * @param most maximum number of compares
-   */
-  List<KeyRange> wider(int most) {
-    List<KeyRange> all = new ArrayList<>(ranges);
-    keys.keySet().forEach(key -> all.add(KeyRange.of(key)));
-    return KeyRange.joined(all, Math.max(1, most - tables.size()));
+    return removals.isEmpty();
   }
 
   boolean holdsKey(ByteString key) {
     return keys.containsKey(key);
+  }
+
+  /** Adds a key and the revision of its last change; 0 if it does not exist. */
+  void key(OpenTable table, ByteString key, long revision) {
+    keys.put(key, revision);
+    removals.add(KeyRange.of(table.removals()));
+  }
+
+  /** Adds a range with all its keys, in any order. */
+  void range(OpenTable table, KeyRange range, List<KeyValue> found) {
+    if (range.isSingle()) {
+      key(table, range.from(), found.isEmpty() ? 0 : found.get(0).getModRevision());
+    } else if (found.size() <= SINGLY) {
+      found.forEach(kv -> keys.put(kv.getKey(), kv.getModRevision()));
+      smallRanges.put(range, gaps(range, found));
+      removals.add(KeyRange.of(table.removals()));
+    } else {
+      counted(table, range, found, true);
+    }
+  }
+
+  /**
+   * Adds a range that is compared as a whole.
+   *
+   * @param complete whether these are all its keys
+   */
+  void counted(OpenTable table, KeyRange range, List<KeyValue> found, boolean complete) {
+    largeRanges.add(range);
+    largeRanges.add(KeyRange.of(table.removals()));
+    removals.add(KeyRange.of(table.removals()));
+    found.forEach(this::seen);
+    snapshot.removals(table).ifPresent(this::seen);
+    if (!complete) {
+      unlisted.add(range);
+    }
+  }
+
+  private void seen(KeyValue key) {
+    if (key.getModRevision() > newest.getModRevision()) {
+      newest = key;
+    }
+  }
+
+  private static List<KeyRange> gaps(KeyRange range, List<KeyValue> found) {
+    List<KeyRange> gaps = new ArrayList<>();
+    ByteString from = range.from();
+    for (ByteString key : found.stream().map(KeyValue::getKey).sorted(KeyBytes.ORDER).toList()) {
+      gaps.add(new KeyRange(from, key));
+      from = KeyBytes.after(key);
+    }
+    gaps.add(new KeyRange(from, range.to()));
+    gaps.removeIf(KeyRange::isEmpty);
+    return gaps;
+  }
+
+  /** Returns the compares that cause the fewest conflicts. */
+  List<Compare> compares() {
+    List<Compare> compares = keyCompares();
+    for (List<KeyRange> gaps : smallRanges.values()) {
+      gaps.forEach(gap -> compares.add(Requests.unchangedSince(gap.from(), gap.to(), 0)));
+    }
+    snapshot.newestKeys(List.copyOf(unlisted)).forEach(this::seen);
+    compares.addAll(bounded(largeRanges, newest));
+    return compares;
+  }
+
+  private List<Compare> keyCompares() {
+    List<Compare> compares = new ArrayList<>();
+    keys.forEach((key, changed) -> compares.add(Requests.changedAt(key, changed)));
+    return compares;
+  }
+
+  /**
+   * Returns fewer compares, of wider ranges, which cause more conflicts.
+   *
+   * @param most maximum number of compares
+   * @param others the commit's other compares
+   * @return empty if etcd would have to read too much
+   */
+  Optional<List<Compare>> widerCompares(int most, Set<Compare> others) {
+    List<KeyRange> all = new ArrayList<>(smallRanges.keySet());
+    all.addAll(largeRanges);
+    long reads = all.size() + keyCompares().stream().filter(one -> !others.contains(one)).count();
+    keys.keySet().forEach(key -> all.add(KeyRange.of(key)));
+    // A transaction is never refused only for the compares of gaps and of the newest key.
+    if (most < 2 || (reads > most && !isCheapToJoin(all, most))) {
+      return Optional.empty();
+    }
+    all.addAll(removals);
+    List<KeyRange> wider = KeyRange.joined(all, most - 1);
+    KeyValue newestOfAll =
+        snapshot.newestKeys(wider).stream()
+            .max(Comparator.comparingLong(KeyValue::getModRevision))
+            .orElse(KeyValue.getDefaultInstance());
+    return Optional.of(bounded(wider, newestOfAll));
+  }
+
+  private boolean isCheapToJoin(List<KeyRange> ranges, int most) {
+    List<KeyRange> data = ranges.stream().filter(range -> !removals.contains(range)).toList();
+    return most > removals.size()
+        && snapshot.count(KeyRange.joined(data, most - removals.size())) <= MAX_COMPARED;
+  }
+
+  /**
+   * Requires that the newest key of some ranges is unchanged, and that no key is newer. The former
+   * proves that etcd's history contains that revision, and the latter that the ranges have not
+   * changed since, because they include the removals keys.
+   *
+   * @param newest has the revision 0 if the ranges are empty
+   */
+  private static List<Compare> bounded(Collection<KeyRange> ranges, KeyValue newest) {
+    long revision = newest.getModRevision();
+    List<Compare> compares = new ArrayList<>();
+    if (revision > 0) {
+      compares.add(Requests.changedAt(newest.getKey(), revision));
+    }
+    for (KeyRange range : ranges) {
+      if (!range.isSingle()) {
+        compares.add(Requests.unchangedSince(range.from(), range.to(), revision));
+      } else if (!range.from().equals(newest.getKey())) {
+        compares.add(Requests.unchangedSince(range.from(), revision));
+      }
+    }
+    return compares;
   }
 }

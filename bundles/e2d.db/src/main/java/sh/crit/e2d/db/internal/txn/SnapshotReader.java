@@ -1,7 +1,10 @@
 package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeRequest.SortOrder;
+import io.etcd.jetcd.api.RangeRequest.SortTarget;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
@@ -11,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import sh.crit.e2d.db.internal.etcd.Etcd;
@@ -29,6 +33,9 @@ public final class SnapshotReader implements Reader {
 
   /** The tables whose known state was checked. */
   private final Set<OpenTable> checked = new HashSet<>();
+
+  /** The removals key of each table whose ranges were read; empty if it does not exist. */
+  private final Map<OpenTable, Optional<KeyValue>> removals = new HashMap<>();
 
   private final ReadLog log;
   private final boolean pinned;
@@ -102,9 +109,21 @@ public final class SnapshotReader implements Reader {
             .anyMatch(found -> found.getModRevision() == state(table).revision());
   }
 
-  /** See {@link ReadLog#verify}. */
-  void verify() {
-    log.verify();
+  /** Reads ranges, and with the first ones of a table also its {@link #removals} key. */
+  List<RangeResponse> rangesWithRemovals(OpenTable table, List<RangeRequest.Builder> requests) {
+    if (requests.isEmpty() || removals.containsKey(table)) {
+      return ranges(table, requests);
+    }
+    List<RangeRequest.Builder> all = new ArrayList<>(requests);
+    all.add(RangeRequest.newBuilder().setKey(table.removals()));
+    List<RangeResponse> answers = ranges(table, all);
+    removals.put(table, answers.get(requests.size()).getKvsList().stream().findFirst());
+    return answers.subList(0, requests.size());
+  }
+
+  /** Returns the key that {@link #rangesWithRemovals} has read. */
+  Optional<KeyValue> removals(OpenTable table) {
+    return removals.get(table);
   }
 
   /** Does nothing, because nothing is written. */
@@ -116,15 +135,42 @@ public final class SnapshotReader implements Reader {
     return ranges(table, keys.stream().map(key -> RangeRequest.newBuilder().setKey(key)).toList());
   }
 
-  /** Counts the keys in some ranges, fewer than the maximum of one request. */
+  /** Counts the keys in some ranges. */
   long count(List<KeyRange> ranges) {
-    TxnRequest.Builder txn = TxnRequest.newBuilder();
-    for (KeyRange range : ranges) {
-      txn.addSuccess(Requests.range(range.counted().setRevision(revision).build()));
+    return query(ranges, KeyRange::counted).stream().mapToLong(RangeResponse::getCount).sum();
+  }
+
+  /** Returns the most recently changed key of each range that is not empty. */
+  List<KeyValue> newestKeys(List<KeyRange> ranges) {
+    return query(ranges, SnapshotReader::newestKey).stream()
+        .flatMap(answer -> answer.getKvsList().stream())
+        .toList();
+  }
+
+  private static RangeRequest.Builder newestKey(KeyRange range) {
+    return RangeRequest.newBuilder()
+        .setKey(range.from())
+        .setRangeEnd(range.to())
+        .setKeysOnly(true)
+        .setSortTarget(SortTarget.MOD)
+        .setSortOrder(SortOrder.DESCEND)
+        .setLimit(1);
+  }
+
+  /** Sends a request for each range, which may span tables, at the revision of earlier reads. */
+  private List<RangeResponse> query(
+      List<KeyRange> ranges, Function<KeyRange, RangeRequest.Builder> request) {
+    List<RangeResponse> answers = new ArrayList<>();
+    for (int from = 0; from < ranges.size(); from += operationLimit) {
+      TxnRequest.Builder txn = TxnRequest.newBuilder();
+      for (KeyRange range : ranges.subList(from, Math.min(ranges.size(), from + operationLimit))) {
+        txn.addSuccess(Requests.range(request.apply(range).setRevision(revision).build()));
+      }
+      etcd.repeatable(txn.build())
+          .getResponsesList()
+          .forEach(answer -> answers.add(answer.getResponseRange()));
     }
-    return etcd.repeatable(txn.build()).getResponsesList().stream()
-        .mapToLong(answer -> answer.getResponseRange().getCount())
-        .sum();
+    return answers;
   }
 
   @Override

@@ -143,7 +143,6 @@ public final class Transactions implements AutoCloseable {
           etcd.once(
               commit.request(mark, id),
               () -> {
-                attempt.verifyReads();
                 verifyDescriptions(attempt);
               });
     } catch (OutcomeUnknown e) {
