@@ -1,5 +1,6 @@
 package sh.crit.e2d.db.internal;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,15 +50,12 @@ public final class DefaultE2db implements E2db {
   private final Expiry expiry;
   private final DirectCalls calls;
 
-  /** The calls that nobody made, so that the listener is not told of them. */
-  private final DirectCalls quiet;
-
   private final Scope standalone;
   private final CurrentTransaction running = new CurrentTransaction();
   private final TableAdmin whole;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private DefaultE2db(E2dbConfig config) {
+  private DefaultE2db(E2dbConfig config, Clock clock) {
     this.config = config;
     this.layout =
         config.passing() ? Layout.passing(config.namespace()) : Layout.lasting(config.namespace());
@@ -69,20 +67,22 @@ public final class DefaultE2db implements E2db {
     this.opener = new TableOpener(schemas, maintenance, background);
     this.whole = new TableAdmin(maintenance, running, config.operationLimit());
     this.locks = new LockService(etcd, layout);
-    this.expiry = new Expiry(etcd);
+    this.expiry = new Expiry(etcd, transactions, clock);
     this.calls = new DirectCalls(etcd, config, transactions, this::refresh, schemas);
-    this.quiet =
-        new DirectCalls(
-            etcd, config.withListener(call -> {}), transactions, this::refresh, schemas);
-    this.standalone = new Standalone(calls);
+    this.standalone = new Standalone();
   }
 
   /** As {@link E2db#connect}. */
   public static DefaultE2db connect(E2dbConfig config) {
+    return connect(config, Clock.systemUTC());
+  }
+
+  /** Does the same with another clock for expiry times. */
+  public static DefaultE2db connect(E2dbConfig config, Clock clock) {
     ArgumentChecks.notNull(config, Reason.BAD_CONFIGURATION, "E2db.connect", "an E2dbConfig");
     try {
       LibraryCheck.check(config.codec() instanceof JsonCodec);
-      return new DefaultE2db(config);
+      return new DefaultE2db(config, clock);
     } catch (LinkageError e) {
       throw LibraryCheck.incompatible(e);
     }
@@ -105,7 +105,7 @@ public final class DefaultE2db implements E2db {
     IgnoredAnnotations.check(model, schemas::fields);
     OpenTable table = opener.open(model, codec, options);
     if (model.expires().isPresent()) {
-      expiry.begin(new TableView<>(table, type, new Standalone(quiet), whole));
+      expiry.begin(table);
     }
     return new TableView<>(table, type, new Joining(), whole);
   }
@@ -186,12 +186,6 @@ public final class DefaultE2db implements E2db {
 
   /** Runs each operation in a transaction of its own. */
   private final class Standalone implements Scope {
-    private final DirectCalls calls;
-
-    Standalone(DirectCalls calls) {
-      this.calls = calls;
-    }
-
     @Override
     public Scope home() {
       return this;

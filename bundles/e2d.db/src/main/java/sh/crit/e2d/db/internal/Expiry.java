@@ -1,8 +1,14 @@
 package sh.crit.e2d.db.internal;
 
+import io.etcd.jetcd.api.KeyValue;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -13,12 +19,19 @@ import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.Expires;
 import sh.crit.e2d.db.Filter;
-import sh.crit.e2d.db.Query;
+import sh.crit.e2d.db.internal.WriterClocks.Published;
 import sh.crit.e2d.db.internal.etcd.Etcd;
+import sh.crit.e2d.db.internal.query.Execution;
+import sh.crit.e2d.db.internal.query.QuerySpec;
 import sh.crit.e2d.db.internal.schema.BackgroundMaintenance;
+import sh.crit.e2d.db.internal.txn.Attempt;
+import sh.crit.e2d.db.internal.txn.OpenTable;
+import sh.crit.e2d.db.internal.txn.Row;
+import sh.crit.e2d.db.internal.txn.Transactions;
 
 /**
- * Deletes the rows whose {@link Expires} has passed, in a thread that ends with the connection.
+ * Deletes the rows whose {@link Expires} has passed, both by this client's clock and by the {@link
+ * WriterClocks}, in a thread that ends with the connection.
  *
  * <p>etcd's leases would delete them without any program. But they leave index entries behind that
  * an older program has written without the lease, and transactions do not notice what they delete.
@@ -30,26 +43,56 @@ final class Expiry {
   /** How many are deleted in one transaction, if it takes that many. */
   private static final int ROWS = 16;
 
+  /** A writer's clock that is further behind than this is logged. */
+  private static final Duration NOTABLE_LAG = Duration.ofMinutes(2);
+
   /** A table that was dropped has no rows, and those of a newer model are left to its programs. */
   private static final Set<Reason> QUIET = Set.of(Reason.CLOSED, Reason.SCHEMA_DIFFERS);
 
   private final Etcd etcd;
+  private final Transactions transactions;
+  private final Clock clock;
 
   /** By their names. */
-  private final Map<String, TableView<?>> tables = new ConcurrentHashMap<>();
+  private final Map<String, Expiring> tables = new ConcurrentHashMap<>();
 
   /** Why the rows of a table stay, by its name, so that it is logged once. For the thread only. */
   private final Map<String, String> problems = new HashMap<>();
 
+  /** The tables for which a slower clock was logged. For the thread only. */
+  private final Set<String> lagging = new HashSet<>();
+
   private final AtomicBoolean running = new AtomicBoolean();
 
-  Expiry(Etcd etcd) {
+  private record Expiring(OpenTable table, WriterClocks clocks) {
+    String name() {
+      return table.model().name();
+    }
+
+    String field() {
+      return table.model().expires().orElseThrow().name();
+    }
+
+    /** Returns rows in the order of their times. */
+    List<Row> rows(Attempt attempt, Filter<?> filter, boolean reverse, int limit) {
+      QuerySpec query = new QuerySpec(filter, List.of(field()), reverse, 0, limit);
+      return new Execution(table, query, attempt).rows().toList();
+    }
+  }
+
+  Expiry(Etcd etcd, Transactions transactions, Clock clock) {
     this.etcd = etcd;
+    this.transactions = transactions;
+    this.clock = clock;
   }
 
   /** Begins with a table whose rows can expire. */
-  void begin(TableView<?> table) {
-    tables.put(table.name(), table);
+  void begin(OpenTable table) {
+    Expiring known = tables.get(table.model().name());
+    WriterClocks clocks =
+        known == null ? new WriterClocks(etcd, clock, table.clocks()) : known.clocks();
+    table.beforeExpiryWrite(time -> clocks.beforeWrite(table, time));
+    tables.put(table.model().name(), new Expiring(table, clocks));
     if (!running.getAndSet(true)) {
       Thread thread = new Thread(this::run, "e2db-expiry");
       thread.setDaemon(true);
@@ -61,7 +104,7 @@ final class Expiry {
     try {
       while (true) {
         // To look into a table that its program has dropped would create it anew.
-        tables.values().stream().filter(view -> !view.table().dropped()).forEach(this::clean);
+        tables.values().stream().filter(one -> !one.table().dropped()).forEach(this::tryToClean);
         // Programs that were started together should not all find the same rows.
         etcd.pause(PAUSE_MILLIS + ThreadLocalRandom.current().nextLong(PAUSE_MILLIS / 2));
       }
@@ -70,9 +113,9 @@ final class Expiry {
     }
   }
 
-  private void clean(TableView<?> table) {
+  private void tryToClean(Expiring table) {
     try {
-      clean(table, ROWS);
+      clean(table);
       problems.remove(table.name());
     } catch (Throwable e) {
       // Also what a migration throws: the rows of other tables go on to expire. Each failure may
@@ -90,19 +133,89 @@ final class Expiry {
     }
   }
 
-  private <T> void clean(TableView<T> table, int rows) {
-    String time = table.table().model().expires().orElseThrow().name();
-    Query<T> due = table.where(Filter.lt(time, Instant.now())).orderBy(time).limit(rows);
+  /** Deletes the rows whose time has passed, except between a clock's reading and its horizon. */
+  private void clean(Expiring table) {
+    List<Published> refreshed = table.clocks().refresh(table.table());
+    List<Published> clocks =
+        latestUnprotected(table, refreshed)
+            .map(time -> table.clocks().extend(table.table(), time))
+            .orElse(refreshed);
+    warnOfLag(table, clocks);
+    Instant now = clock.instant();
+    Instant after = Instant.MIN;
+    for (Published writer : clocks) {
+      delete(table, clocks, after, writer.reading().isBefore(now) ? writer.reading() : now);
+      after = writer.horizon().isAfter(after) ? writer.horizon() : after;
+    }
+    delete(table, clocks, after, now);
+  }
+
+  /** Finds future times whose writers have published no clock, such as those of e2db 1.1.0. */
+  private Optional<Instant> latestUnprotected(Expiring table, List<Published> clocks) {
+    Instant after =
+        clocks.stream()
+            .map(Published::horizon)
+            .reduce(clock.instant(), (one, other) -> one.isAfter(other) ? one : other);
+    Filter<?> beyond = Filter.gt(table.field(), after);
+    return transactions.run(attempt -> table.rows(attempt, beyond, true, 1)).stream()
+        .findFirst()
+        .flatMap(row -> table.table().expiry(row.document()));
+  }
+
+  private void warnOfLag(Expiring table, List<Published> clocks) {
+    if (clocks.isEmpty() || clocks.get(0).lag().compareTo(NOTABLE_LAG) <= 0) {
+      lagging.remove(table.name());
+    } else if (lagging.add(table.name())) {
+      LOGGER.warn(
+          "rows of table {} expire by a writer's clock that is {} s behind this machine's;"
+              + " check the clocks of all clients",
+          table.name(),
+          clocks.get(0).lag().toSeconds());
+    }
+  }
+
+  private void delete(Expiring table, List<Published> clocks, Instant after, Instant before) {
+    if (!after.isBefore(before)) {
+      return;
+    }
+    Filter<Object> earlier = Filter.lt(table.field(), before);
+    Filter<Object> due =
+        after.equals(Instant.MIN) ? earlier : Filter.and(Filter.gt(table.field(), after), earlier);
     try {
-      long deleted = rows;
-      while (deleted == rows) {
-        deleted = due.delete();
-      }
+      deleteInBatches(table, clocks, due, ROWS);
     } catch (E2dbException e) {
-      if (e.reason() != Reason.TOO_LARGE || rows == 1) {
+      if (e.reason() != Reason.TOO_LARGE) {
         throw e;
       }
-      clean(table, 1);
+      deleteInBatches(table, clocks, due, 1);
     }
+  }
+
+  private void deleteInBatches(Expiring table, List<Published> clocks, Filter<?> due, int size) {
+    int deleted = size;
+    while (deleted == size) {
+      deleted =
+          transactions.run(
+              attempt -> {
+                List<Row> rows = table.rows(attempt, due, false, size);
+                if (rows.isEmpty() || hasNewClock(attempt, table, clocks)) {
+                  return 0;
+                }
+                rows.forEach(row -> attempt.delete(table.table(), row));
+                return rows.size();
+              });
+    }
+  }
+
+  /** Whether a writer of the attempt's rows may have published its clock after these were read. */
+  private static boolean hasNewClock(Attempt attempt, Expiring table, List<Published> clocks) {
+    List<Long> known = clocks.stream().map(Published::lease).toList();
+    return !attempt
+        .ranges(table.table(), List.of(table.clocks().request()))
+        .get(0)
+        .getKvsList()
+        .stream()
+        .map(KeyValue::getLease)
+        .allMatch(known::contains);
   }
 }

@@ -76,6 +76,11 @@ public record Layout(String root) {
     return key(root + "/data/" + table + "/removals");
   }
 
+  /** The clocks of the clients that have written expiry times. */
+  public ByteString clocks(String table) {
+    return key(root + "/data/" + table + "/clock/");
+  }
+
   /** The queues of locks. */
   public ByteString locks() {
     return key(root + "/lock/");

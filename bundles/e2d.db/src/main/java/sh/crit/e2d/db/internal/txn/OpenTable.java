@@ -2,6 +2,7 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
@@ -44,6 +46,7 @@ public final class OpenTable {
   private volatile Sequence sequence;
   private volatile boolean dropped;
   private volatile int connection;
+  private volatile Consumer<Instant> expiryListener = time -> {};
 
   /** Null until needed. */
   private final AtomicReference<FutureTask<UniqueValues>> uniqueValues = new AtomicReference<>();
@@ -196,6 +199,25 @@ public final class OpenTable {
   /** Returns the key that is written whenever something is deleted. */
   public ByteString removals() {
     return layout.removals(model.name());
+  }
+
+  /** Returns the prefix of its writers' clocks. */
+  public ByteString clocks() {
+    return layout.clocks(model.name());
+  }
+
+  /** Returns the time at which a row expires; empty for never. */
+  public Optional<Instant> expiry(Map<String, Object> document) {
+    return model.expires().map(field -> (String) document.get(field.name())).map(Instant::parse);
+  }
+
+  /** Sets the listener that is told of an expiry time before a transaction commits it. */
+  public void beforeExpiryWrite(Consumer<Instant> listener) {
+    expiryListener = listener;
+  }
+
+  void announceExpiry(Instant time) {
+    expiryListener.accept(time);
   }
 
   /**

@@ -144,6 +144,7 @@ public final class Transactions implements AutoCloseable {
               commit.request(mark, id),
               () -> {
                 verifyDescriptions(attempt);
+                attempt.written().forEach(WriteSet::announceExpiry);
               });
     } catch (OutcomeUnknown e) {
       long found = marks.resolve(mark, id, e);

@@ -2,13 +2,16 @@ package sh.crit.e2d.db.internal.txn;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
@@ -117,6 +120,23 @@ final class WriteSet {
   boolean numbered(ByteString rowKey) {
     Change change = changes.get(rowKey.substring(table.rows().size()));
     return change != null && change.numbered();
+  }
+
+  /** Tells the table of the latest expiry time that the transaction sets, if there is one. */
+  void announceExpiry() {
+    if (table.model().expires().isPresent()) {
+      changes.values().stream()
+          .flatMap(change -> newExpiry(change).stream())
+          .max(Comparator.naturalOrder())
+          .ifPresent(table::announceExpiry);
+    }
+  }
+
+  private Optional<Instant> newExpiry(Change change) {
+    Optional<Instant> before = Optional.ofNullable(change.before()).flatMap(table::expiry);
+    return Optional.ofNullable(change.after())
+        .flatMap(table::expiry)
+        .filter(time -> !before.equals(Optional.of(time)));
   }
 
   /**
