@@ -79,6 +79,16 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   }
 
   @Override
+  public boolean keepsHistory() {
+    return false;
+  }
+
+  @Override
+  public void keepHistory(boolean keep) {
+    // This etcd never compacts.
+  }
+
+  @Override
   public Path configured() {
     return BINARY;
   }

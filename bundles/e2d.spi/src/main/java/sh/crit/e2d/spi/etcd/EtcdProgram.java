@@ -212,4 +212,14 @@ public interface EtcdProgram {
    * @throws E2dException STORAGE_UNUSABLE
    */
   default void confirmAdoption(List<String> plan) throws E2dException {}
+
+  /** Whether etcd gets no default compaction, because the cluster was adopted. */
+  boolean keepsHistory();
+
+  /**
+   * Records {@link #keepsHistory} for the cluster that this node is about to join.
+   *
+   * @throws E2dException STORAGE_UNUSABLE
+   */
+  void keepHistory(boolean keep) throws E2dException;
 }

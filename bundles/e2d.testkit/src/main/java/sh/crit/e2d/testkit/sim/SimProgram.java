@@ -19,6 +19,16 @@ final class SimProgram implements EtcdProgram {
   }
 
   @Override
+  public boolean keepsHistory() {
+    return false;
+  }
+
+  @Override
+  public void keepHistory(boolean keep) {
+    // This etcd never compacts.
+  }
+
+  @Override
   public Path configured() {
     return BINARY;
   }

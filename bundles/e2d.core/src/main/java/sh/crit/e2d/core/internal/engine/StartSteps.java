@@ -79,8 +79,10 @@ final class StartSteps {
         JoiningVersion.require(
             parts.cluster(), parts.process().program()::versionToJoin, join.basis().members());
     mustBeKnown(join);
+    boolean keepsHistory = HistoryQuestion.ask(parts, join.basis());
     run.save(run.state().withRewind(Optional.empty()));
     moveLeftoversAside();
+    parts.process().program().keepHistory(keepsHistory);
     parts
         .process()
         .start(

@@ -11,6 +11,8 @@ import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.HistoryQuestion;
+import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.order.Undeletions;
 import sh.crit.e2d.spi.standby.StandbyOrders;
@@ -32,6 +34,7 @@ public final class OrderService {
   private final StoreOrder store;
   private final RestoreOrder restore;
   private final RestartTurn turn;
+  private final Gossip.Subscription history;
   private final Defragmentation defragmentation;
   private final DefragOrder defrag;
   private final SpaceMaintenance space;
@@ -73,6 +76,7 @@ public final class OrderService {
     this.node = new NodeOrders(control);
     this.members = new MemberOrders(control);
     this.turn = new RestartTurn(control, engine.turn(), pods);
+    this.history = HistoryQuestion.answer(parts);
     this.updates = new PodUpdates(parts, control, turn, pods);
     RollingChange rolling = new RollingChange(parts, control, turn);
     this.etcd = new EtcdOrders(parts, control, rolling);
@@ -114,6 +118,7 @@ public final class OrderService {
   public void close() {
     defrag.close();
     turn.close();
+    history.close();
     updates.close();
     defragmentation.close();
   }

@@ -31,9 +31,9 @@ import sh.crit.e2d.spi.etcd.Lineage;
  */
 final class Adoption {
   private static final Logger LOGGER = LoggerFactory.getLogger(Adoption.class);
-  private static final String WARNING = "e2d has adopted this data, and " + AdoptionPlan.COMPACTION;
+  private static final String WARNING =
+      "etcd keeps all revisions, because e2d has adopted this cluster; set auto-compaction-retention in etcd.flags to the old etcd's value, or to 0 if it had none";
 
-  /** Until the first compaction. */
   private static final Duration WARNING_TIME = Duration.ofHours(1);
 
   private final EtcdSettings settings;
@@ -41,6 +41,7 @@ final class Adoption {
   private final EtcdSelector selector;
   private final LongSupplier running;
   private final DataOrigin origin;
+  private final KeptHistory history;
   private final Path confirmation;
   private final Path adopted;
 
@@ -50,6 +51,7 @@ final class Adoption {
     this.selector = selector;
     this.running = running;
     this.origin = new DataOrigin(files);
+    this.history = new KeptHistory(files);
     this.confirmation = files.home().resolve("adoption.plan");
     this.adopted = files.home().resolve("adopted");
   }
@@ -153,11 +155,27 @@ final class Adoption {
   }
 
   /** Called before a start leaves files, which would make foreign data look like e2d's. */
-  void beforeStart(EtcdLaunch.Mode mode) {
+  void beforeStart(EtcdLaunch.Mode mode) throws E2dException {
+    if (origin.isForeign() || mode == EtcdLaunch.Mode.FOUND) {
+      keepHistory(mode.continues());
+    }
     if (mode.continues()) {
       keepForeign();
     } else {
       origin.expectNoMarker();
+    }
+  }
+
+  /** See {@link KeptHistory}. Data that is still to be adopted counts too. */
+  boolean keepsHistory() {
+    return history.isSet() || origin.isForeign();
+  }
+
+  void keepHistory(boolean keep) throws E2dException {
+    try {
+      history.set(keep);
+    } catch (IOException e) {
+      throw unusable(e);
     }
   }
 
@@ -184,18 +202,21 @@ final class Adoption {
   }
 
   /** Called when etcd serves, so that the directory of a new member exists. */
-  void served() {
+  void served() throws E2dException {
     if (!origin.isForeign()) {
       origin.mark();
     }
+    keepHistory(history.isSet());
   }
 
-  /** The data does not tell how the old etcd compacted, so the operator is warned in time. */
+  /** Warns after an adoption, and again when the history may fill the database. */
   Optional<String> warning() {
     boolean recent =
         System.currentTimeMillis() - adopted.toFile().lastModified() < WARNING_TIME.toMillis();
+    boolean large = files.database().toFile().length() >= FormerQuota.bytes(settings.flags()) / 2;
     return Optional.of(WARNING)
-        .filter(any -> recent && EtcdArguments.compactsByDefault(settings.flags()));
+        .filter(any -> recent || large)
+        .filter(any -> history.isSet() && EtcdArguments.lacksCompaction(settings.flags()));
   }
 
   private E2dException impossible(AdoptionPlan plan, String why) {

@@ -17,8 +17,6 @@ import sh.crit.e2d.spi.etcd.Lineage;
  * @param flags those of {@code etcd.flags}
  */
 record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<String> flags) {
-  static final String COMPACTION =
-      "revisions that are older than an hour will be compacted; to keep them, set auto-compaction-retention in etcd.flags to the old etcd's value, or to 0 if it had none";
 
   private static final long GIB = 1L << 30;
 
@@ -84,9 +82,6 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
     if (!effects.isEmpty()) {
       effects.add(
           "the old etcd's flags, such as max-request-bytes, apply only if they are in etcd.flags");
-      if (EtcdArguments.compactsByDefault(flags)) {
-        effects.add(COMPACTION);
-      }
     }
     return effects;
   }

@@ -33,7 +33,7 @@ final class EtcdArguments {
     line.addAll(settings.peer().flags("peer-"));
     line.add("--strict-reconfig-check=true");
     line.addAll(ofVersion(binary.version()));
-    line.addAll(compaction(settings.flags()));
+    line.addAll(compaction(settings));
     line.addAll(CatchUpEntries.flags(binary.version(), settings, launch));
     line.addAll(gateway(binary.version(), settings));
     line.add("--logger=zap");
@@ -46,11 +46,13 @@ final class EtcdArguments {
    * Without compaction etcd keeps every revision until its database is full. A running etcd is not
    * restarted for this flag.
    */
-  private static List<String> compaction(List<String> flags) {
-    return compactsByDefault(flags) ? List.of("--auto-compaction-retention=1h") : List.of();
+  private static List<String> compaction(EtcdSettings settings) {
+    return lacksCompaction(settings.flags()) && !new KeptHistory(settings.files()).isSet()
+        ? List.of("--auto-compaction-retention=1h")
+        : List.of();
   }
 
-  static boolean compactsByDefault(List<String> flags) {
+  static boolean lacksCompaction(List<String> flags) {
     return flags.stream().noneMatch(flag -> flag.startsWith("--auto-compaction-"));
   }
 

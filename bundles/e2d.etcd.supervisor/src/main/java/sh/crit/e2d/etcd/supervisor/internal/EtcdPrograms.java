@@ -95,6 +95,16 @@ final class EtcdPrograms implements EtcdProgram {
     adoption.confirm(plan);
   }
 
+  @Override
+  public boolean keepsHistory() {
+    return adoption.keepsHistory();
+  }
+
+  @Override
+  public void keepHistory(boolean keep) throws E2dException {
+    adoption.keepHistory(keep);
+  }
+
   /** Returns the arguments for a start. */
   List<String> arguments(EtcdBinary binary, EtcdSettings with, EtcdLaunch how) {
     return EtcdArguments.of(binary, with.readable(copies), how);

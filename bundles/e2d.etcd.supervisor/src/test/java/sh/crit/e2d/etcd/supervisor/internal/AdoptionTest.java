@@ -1,7 +1,9 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +44,7 @@ class AdoptionTest {
       node.flags.add("--quota-backend-bytes=1000");
       EtcdSupervisor supervisor = node.supervisor();
       assertEquals(List.of(), supervisor.program().adoptionPlan(), "e2d has run this data");
+      assertFalse(supervisor.program().keepsHistory());
 
       Files.move(node.files.home(), dir.resolve("forgotten"));
       EtcdLaunch restart = node.launch(EtcdLaunch.Mode.RESTART);
@@ -54,6 +57,10 @@ class AdoptionTest {
       node.awaitServing();
       assertEquals("OK\n", node.etcdctl("put", "key", "value"));
       assertEquals(List.of(), supervisor.program().difference().wanted());
+      String[] arguments =
+          ProcessHandle.of(supervisor.state().pid()).orElseThrow().info().arguments().orElseThrow();
+      assertFalse(String.join(" ", arguments).contains("auto-compaction"));
+      assertTrue(supervisor.program().keepsHistory());
     } finally {
       node.close();
     }
