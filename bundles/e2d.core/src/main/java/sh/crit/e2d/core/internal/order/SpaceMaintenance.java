@@ -43,6 +43,10 @@ public final class SpaceMaintenance implements CodedWarnings {
    */
   private static final long NOTICE_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final String DEFERRED =
+      "etcd's database is not defragmented before it has %d %% of its quota, because %s;"
+          + " e2d defrag does it at a time of your choice";
+
   /** Members of these versions could differ after a crash during defragmentation. */
   public static final String UNSAFE = "3\\.5\\.[0-5]";
 
@@ -70,7 +74,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     this.alarm = new SpaceAlarm(parts);
   }
 
-  /** What the only member is about to do, or why it waits, in one line; empty for nothing. */
+  /** What the only member is about to do, or why a member waits, in one line; empty for nothing. */
   public List<String> plan() {
     return planned.stream().toList();
   }
@@ -157,7 +161,8 @@ public final class SpaceMaintenance implements CodedWarnings {
     boolean alone = cluster.reading().voters() == 1;
     boolean leads = cluster.reading().leaderId() == memberId;
     boolean calm = full || turnover.isCalm(otherMachines(), now);
-    boolean turn = due && (alone ? isBearable(file, full) : calm && isTurn(cluster, healthy, now));
+    boolean turn =
+        due && (alone || (calm && isTurn(cluster, healthy, file))) && isBearable(file, full, alone);
     boolean early =
         leads && !full && fragmentedNanos.filter(at -> now - at < NOTICE_NANOS).isPresent();
     if (turn && !early && defragment(full)) {
@@ -168,12 +173,17 @@ public final class SpaceMaintenance implements CodedWarnings {
     }
   }
 
+  private boolean isInWindow() {
+    return control.config().maintenanceWindow().stream()
+        .anyMatch(window -> window.contains(parts.scheduler().wallClock()));
+  }
+
   /** Outside the maintenance window, only a member that is almost full is defragmented. */
   private boolean isPermitted(MemberStatus member) {
     return NodeControl.isFull(member)
         || NodeControl.file(member).nearQuota()
-        || control.config().maintenanceWindow().stream()
-            .allMatch(window -> window.contains(parts.scheduler().wallClock()));
+        || control.config().maintenanceWindow().isEmpty()
+        || isInWindow();
   }
 
   private List<MachineInfo> otherMachines() throws E2dException {
@@ -212,13 +222,19 @@ public final class SpaceMaintenance implements CodedWarnings {
     return healthy;
   }
 
-  /** Whether no other member comes first, or those that do have done nothing for long. */
-  private boolean isTurn(CurrentCluster cluster, Map<Member, MemberStatus> healthy, long now) {
+  /**
+   * Whether no other member comes first, or those that do have done nothing for long. A member near
+   * its quota does not wait for smaller ones, which may be waiting for leases.
+   */
+  private boolean isTurn(
+      CurrentCluster cluster, Map<Member, MemberStatus> healthy, DatabaseFile own) {
+    long now = parts.scheduler().nanos();
     long leader = cluster.reading().leaderId();
     Set<Long> first =
         healthy.entrySet().stream()
             .filter(other -> NodeControl.file(other.getValue()).isFragmented())
             .filter(other -> isPermitted(other.getValue()))
+            .filter(other -> !own.nearQuota() || NodeControl.file(other.getValue()).nearQuota())
             .map(other -> other.getKey().id())
             .filter(id -> id != leader && id != memberId)
             .filter(id -> memberId == leader || Long.compareUnsigned(id, memberId) < 0)
@@ -231,30 +247,43 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /**
-   * Whether the only member may pause, and says so. A client that hears nothing for the whole time
-   * of its lease gives it up, although etcd still has it. Only the quota is worse than that.
+   * Whether the clients can bear a pause of this member now. Notes what it costs, or why it waits.
    */
-  private boolean isBearable(DatabaseFile file, boolean full) throws E2dException {
-    long now = parts.scheduler().nanos();
-    boolean urgent = full || file.nearQuota();
-    // Each lease is asked for by itself, and there may be very many.
-    if (!urgent && deferredNanos.filter(at -> now - at < TURN_NANOS).isPresent()) {
+  private boolean isBearable(DatabaseFile file, boolean full, boolean alone) throws E2dException {
+    if (full || isInWindow() || (alone ? !file.hasRoom() : file.nearQuota())) {
+      plan(
+          alone
+              ? Optional.of("etcd's database will be defragmented: " + defragmentation.cost())
+              : Optional.empty());
+      return true;
+    }
+    if (alone) {
+      plan(Optional.of(DEFERRED.formatted(95, "the only member serves no client meanwhile")));
       return false;
     }
-    Optional<String> lease = urgent ? Optional.empty() : defragmentation.endangeredLease();
-    deferredNanos = lease.map(any -> now);
-    String line =
-        lease.isEmpty()
-            ? "etcd's database will be defragmented: " + defragmentation.cost()
-            : "etcd's database is not defragmented before it nears its quota,"
-                + " because during the pause a client could lose "
-                + lease.get()
-                + "; e2d defrag does it at a time of your choice";
-    if (planned.filter(line::equals).isEmpty()) {
-      LOG.info("{}", line);
+    return !endangersLease();
+  }
+
+  /**
+   * A client that hears nothing for the time of its lease gives it up, although etcd still has it.
+   */
+  private boolean endangersLease() throws E2dException {
+    long now = parts.scheduler().nanos();
+    // Each lease is asked for by itself, and there may be very many.
+    if (deferredNanos.filter(at -> now - at < TURN_NANOS).isPresent()) {
+      return true;
     }
-    planned = Optional.of(line);
-    return lease.isEmpty();
+    Optional<String> lease = defragmentation.endangeredLease();
+    deferredNanos = lease.map(any -> now);
+    plan(lease.map(which -> DEFERRED.formatted(80, "a client of this member could lose " + which)));
+    return lease.isPresent();
+  }
+
+  private void plan(Optional<String> line) {
+    if (!line.equals(planned)) {
+      line.ifPresent(text -> LOG.info("{}", text));
+    }
+    planned = line;
   }
 
   /** Returns whether it was begun. */

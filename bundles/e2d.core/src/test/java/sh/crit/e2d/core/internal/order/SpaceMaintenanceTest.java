@@ -201,6 +201,7 @@ class SpaceMaintenanceTest {
 
   @Test
   void theOnlyMemberSaysBeforehandWhatThePauseCosts() {
+    bench.maintenanceWindow = "23:00-01:00";
     bench.etcds.reading = Optional.of(cluster(voter(1)));
     SpaceMaintenance keeper = keeper();
 
@@ -216,8 +217,30 @@ class SpaceMaintenanceTest {
   }
 
   @Test
-  void theOnlyMemberRisksAShortLeaseOnlyNearItsQuota() {
+  void theOnlyMemberIsStoppedOnlyJustBeforeItsQuota() {
     bench.etcds.reading = Optional.of(cluster(voter(1)));
+    bench.etcds.files.put(1L, new DatabaseFile(QUOTA / 100 * 94, 100 * MIB, QUOTA));
+    SpaceMaintenance keeper = keeper();
+    keeper.maintain();
+    bench.scheduler.pass(Duration.ofHours(1));
+    keeper.maintain();
+    assertEquals(List.of(), bench.etcds.defragmented);
+    assertTrue(keeper.plan().get(0).contains("before it has 95 % of its quota"));
+
+    bench.etcds.files.put(1L, new DatabaseFile(QUOTA / 100 * 96, 100 * MIB, QUOTA));
+    keeper.maintain();
+    assertEquals(List.of(1L), bench.etcds.defragmented);
+  }
+
+  @Test
+  void aWindowOverridesAShortLease() {
+    bench.etcds.leases.put(7L, Duration.ofSeconds(12));
+    bench.maintenanceWindow = "23:00-01:00";
+    assertEquals(List.of(1L), defragmented());
+  }
+
+  @Test
+  void aMemberRisksAShortLeaseOnlyNearItsQuota() {
     bench.etcds.leases.put(7L, Duration.ofSeconds(12));
     SpaceMaintenance keeper = keeper();
     keeper.maintain();

@@ -54,6 +54,9 @@ public final class Fragmentation {
       cluster.appliances().get(0).e2d("defrag", "--all");
       requireUntouched(scene, limit, "without a window or a confirmation");
       Ordered.defrag(scene);
+    } else if (window.equals("none") && scene.members().size() == 1) {
+      requireUntouched(scene, limit, "as the only member, far below its quota");
+      Ordered.defrag(scene);
     }
     scene.begun();
     scene.within(
