@@ -76,7 +76,7 @@ public record StartConditions(Map<String, String> values) {
   }
 
   /** Tells this machine from others, without saying its ID. */
-  static String machine() throws IOException {
+  public static String machine() throws IOException {
     return sum(identity().getBytes(StandardCharsets.UTF_8));
   }
 

@@ -34,6 +34,18 @@ public interface EtcdCluster {
   MemberStatus status(String endpoint, Duration deadline) throws E2dException;
 
   /**
+   * Whether a member takes part in its cluster although it gives no status: its peer port answers
+   * for that cluster. An etcd that accepts clients and does not answer them hangs, and does not
+   * count.
+   *
+   * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
+   *     about etcd
+   */
+  default boolean answersPeers(Member member, long clusterId, boolean proxied) {
+    return false;
+  }
+
+  /**
    * The members as one member knows them, without quorum; the latest changes may be missing. A new
    * member gets its id from such a list.
    */

@@ -19,7 +19,7 @@ public interface EtcdLock {
   String KEY = "/_e2d/lock/orders";
 
   /**
-   * Takes the lock if it is free; never waits for it.
+   * Takes the lock if it is free, or if an earlier process of this node has left it. Never waits.
    *
    * @param endpoints client URLs to try, in this order; not empty
    * @param claim who takes it and why, in words for operators whose order is refused because of it

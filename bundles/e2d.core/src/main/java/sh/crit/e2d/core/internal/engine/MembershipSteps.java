@@ -113,7 +113,8 @@ final class MembershipSteps {
 
   private void removeStale(Step.RemoveStale remove) throws E2dException {
     ClusterReading now = confirm(remove);
-    new StaleMemberCheck(parts.cluster(), parts.heard()).confirm(now, remove.member());
+    new StaleMemberCheck(MemberProbe.of(parts, now.clusterId()), parts.heard())
+        .confirm(now, remove.member());
     parts.cluster().remove(endpoints(remove), remove.member().id(), CHANGE_DEADLINE);
   }
 
@@ -173,7 +174,7 @@ final class MembershipSteps {
     if (evict.dead() && isHeard(evict.member(), now.clusterId())) {
       throw doubt(evict, "its node is present again");
     }
-    if (evict.dead() && HeartbeatPoller.answers(parts.cluster(), evict.member())) {
+    if (evict.dead() && MemberProbe.of(parts, now.clusterId()).answers(evict.member())) {
       throw doubt(evict, "the member answers again");
     }
   }

@@ -10,7 +10,6 @@ import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
  * The last check before a node without data removes the member that is listed at its address. The
@@ -18,7 +17,7 @@ import sh.crit.e2d.spi.etcd.EtcdCluster;
  * address than the listed one may be needed for that quorum.
  */
 final class StaleMemberCheck {
-  private final EtcdCluster client;
+  private final MemberProbe probe;
   private final List<NodeInfo> heard;
 
   /**
@@ -27,13 +26,14 @@ final class StaleMemberCheck {
    * @param heard the nodes heard lately; messages from the member's peer URL came from an earlier
    *     instance of this node
    */
-  StaleMemberCheck(EtcdCluster client, List<NodeInfo> heard) {
-    this.client = client;
+  StaleMemberCheck(MemberProbe probe, List<NodeInfo> heard) {
+    this.probe = probe;
     this.heard = heard;
   }
 
   /**
-   * Returns when the member may be removed. Takes two seconds for each member that does not answer.
+   * Returns when the member may be removed. Takes three seconds for each member that does not
+   * answer.
    *
    * @throws E2dException PRECONDITION_FAILED when the member is alive, or too few of the others
    *     answer
@@ -45,7 +45,7 @@ final class StaleMemberCheck {
       throw doubt(
           listed, "node " + holder.get().name() + " at " + holder.get().gossip() + " has its data");
     }
-    if (HeartbeatPoller.answers(client, listed)) {
+    if (probe.answers(listed)) {
       throw doubt(listed, "the member answers");
     }
     if (!listed.learner()) {
@@ -61,7 +61,7 @@ final class StaleMemberCheck {
   private void confirmQuorum(ClusterReading now, Member listed) throws E2dException {
     List<Member> rest =
         now.members().stream().filter(m -> !m.learner() && m.id() != listed.id()).toList();
-    long alive = rest.stream().filter(m -> HeartbeatPoller.answers(client, m)).count();
+    long alive = rest.stream().filter(probe::answers).count();
     if (alive < ClusterSpec.quorum(rest.size())) {
       throw doubt(
           listed,

@@ -27,11 +27,18 @@ final class ClusterClient implements EtcdCluster {
   private final AnyMember any;
   private final LongSupplier quota;
   private final Optional<RootUser> root;
+  private final PeerProbe peers;
 
   /**
    * @param quota of members that do not tell theirs, 0 for none
    */
-  ClusterClient(ChannelPool channels, AnyMember any, LongSupplier quota, Optional<RootUser> root) {
+  ClusterClient(
+      ChannelPool channels,
+      AnyMember any,
+      LongSupplier quota,
+      Optional<RootUser> root,
+      PeerProbe peers) {
+    this.peers = peers;
     this.channels = channels;
     this.any = any;
     this.quota = quota;
@@ -53,6 +60,11 @@ final class ClusterClient implements EtcdCluster {
   public MemberStatus status(String endpoint, Duration deadline) throws E2dException {
     return convert(
         new MemberCalls("etcd.status", endpoint, channels, Deadline.after(deadline)).status());
+  }
+
+  @Override
+  public boolean answersPeers(Member member, long clusterId, boolean proxied) {
+    return peers.answers(member, clusterId, proxied);
   }
 
   MemberStatus convert(StatusResponse status) {

@@ -59,7 +59,8 @@ public final class EtcdClient implements AutoCloseable {
             : List.of(otherScheme(text(config.advertiseClientUrl()))),
         OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),
         quotaInForce(config),
-        root);
+        root,
+        new PemFiles(text(config.caCert()), text(config.peerCert()), text(config.peerKey())));
   }
 
   /**
@@ -74,11 +75,13 @@ public final class EtcdClient implements AutoCloseable {
         List.of(),
         Optional.empty(),
         EtcdClient::quota,
-        Optional.empty());
+        Optional.empty(),
+        pem);
   }
 
   /**
    * @param otherwise answers reads of the cluster when no named member was reached
+   * @param peer for peer URLs that begin with https
    */
   EtcdClient(
       PemFiles pem,
@@ -86,11 +89,12 @@ public final class EtcdClient implements AutoCloseable {
       List<String> otherwise,
       Optional<OwnListener> listener,
       LongSupplier quota,
-      Optional<RootUser> root) {
+      Optional<RootUser> root,
+      PemFiles peer) {
     this.root = root;
     this.channels = new ChannelPool(pem, user, listener);
     this.any = new AnyMember(channels, otherwise);
-    this.cluster = new ClusterClient(channels, any, quota, root);
+    this.cluster = new ClusterClient(channels, any, quota, root, new PeerProbe(peer));
   }
 
   /**
@@ -149,12 +153,12 @@ public final class EtcdClient implements AutoCloseable {
   }
 
   /** Returns the client for the lock on changes of the cluster; as {@link #content}. */
-  EtcdLock lock() {
-    return new LockClient(channels, any);
+  EtcdLock lock(Supplier<LockOwner> owner) {
+    return new LockClient(channels, any, owner);
   }
 
-  EtcdLock companionLock(InstantSource clock) {
-    return new CompanionLock(lock(), new AnyMember(channels, List.of()), clock);
+  EtcdLock companionLock(Supplier<LockOwner> owner, InstantSource clock) {
+    return new CompanionLock(lock(owner), new AnyMember(channels, List.of()), clock);
   }
 
   /** Returns the client for the users of an etcd with these flags; as {@link #content}. */

@@ -56,9 +56,12 @@ public final class EtcdClusterComponent {
       register(context, EtcdStandby.class, client.standby(Duration.ofSeconds(3)));
       register(
           context, WarningSource.class, CodedWarnings.of(WarningCode.ETCD_AUTH, client::warnings));
-      register(context, EtcdLock.class, client.lock());
+      register(context, EtcdLock.class, client.lock(() -> LockOwner.of(config)));
     } else {
-      register(context, EtcdLock.class, client.companionLock(InstantSource.system()));
+      register(
+          context,
+          EtcdLock.class,
+          client.companionLock(() -> LockOwner.of(config), InstantSource.system()));
     }
     register(context, EtcdCluster.class, client.cluster());
     if (Boolean.parseBoolean(context.getProperty("e2d.join.likely"))) {

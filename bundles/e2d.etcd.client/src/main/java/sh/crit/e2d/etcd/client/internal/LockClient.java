@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +34,10 @@ final class LockClient implements EtcdLock {
 
   private final ChannelPool channels;
   private final AnyMember any;
+  private final Supplier<LockOwner> owner;
 
-  LockClient(ChannelPool channels, AnyMember any) {
+  LockClient(ChannelPool channels, AnyMember any, Supplier<LockOwner> owner) {
+    this.owner = owner;
     this.channels = channels;
     this.any = any;
   }
@@ -45,7 +48,7 @@ final class LockClient implements EtcdLock {
     return new MemberCalls(OPERATION, endpoint, channels, Deadline.after(deadline))
         .read(LockRequest.KEY, local).getKvs().stream()
             .filter(kv -> kv.getLease() != 0)
-            .map(kv -> kv.getValue().toString(UTF_8))
+            .map(LockClient::claimOf)
             .findFirst();
   }
 
@@ -66,7 +69,7 @@ final class LockClient implements EtcdLock {
             return new Answer.Full(url + ": the cluster is fenced");
           }
           try {
-            return take(calls, new Claim(endpoints, claim, life));
+            return take(calls, new Claim(endpoints, owner.get().sign(claim), life));
           } catch (E2dException e) {
             if (e.code() == ErrorCode.STORAGE_UNUSABLE) {
               return new Answer.Full(e.getMessage());
@@ -83,7 +86,13 @@ final class LockClient implements EtcdLock {
   private Answer take(MemberCalls calls, Claim wish) throws E2dException {
     Optional<KeyValue> before = calls.read(KEY).getKvs().stream().findFirst();
     if (before.filter(kv -> kv.getLease() != 0).isPresent()) {
-      return heldBy(before);
+      if (!owner.get().hasAbandoned(before.get().getValue().toString(UTF_8))) {
+        return heldBy(before);
+      }
+      LOGGER.info(
+          "releasing the lock that this node held before its restart: {}", claimOf(before.get()));
+      revoke(calls, before.get().getLease());
+      before = Optional.empty();
     }
     // A node's claim always has a lease. A key without one would block everybody forever.
     before.ifPresent(
@@ -99,9 +108,13 @@ final class LockClient implements EtcdLock {
     return heldBy(answer.getGetResponses().get(0).getKvs().stream().findFirst());
   }
 
+  private static String claimOf(KeyValue key) {
+    return LockOwner.claimIn(key.getValue().toString(UTF_8));
+  }
+
   private static Answer heldBy(Optional<KeyValue> found) {
     return new Answer.HeldBy(
-        found.map(kv -> kv.getValue().toString(UTF_8)).orElse("a node that has just released it"));
+        found.map(LockClient::claimOf).orElse("a node that has just released it"));
   }
 
   /** A lease that was not used is revoked. */

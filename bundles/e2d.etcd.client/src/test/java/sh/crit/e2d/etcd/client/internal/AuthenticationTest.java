@@ -55,7 +55,8 @@ class AuthenticationTest {
         List.of(),
         Optional.empty(),
         () -> 0,
-        Optional.empty());
+        Optional.empty(),
+        PemFiles.NONE);
   }
 
   @Test
@@ -80,7 +81,7 @@ class AuthenticationTest {
       etcd.stop();
       etcd.foundAlone().awaitServing();
       client.cluster().defragment(etcd.clientUrl, TIME);
-      EtcdLock.Answer lock = client.lock().take(endpoints, "test", TIME, TIME);
+      EtcdLock.Answer lock = client.lock(TestClients::owner).take(endpoints, "test", TIME, TIME);
       assertTrue(lock instanceof EtcdLock.Answer.Taken, lock.toString());
       String peer = "http://127.0.0.1:" + FreePorts.next();
       assertTrue(client.cluster().addLearner(endpoints, peer, TIME).learner());
@@ -166,7 +167,13 @@ class AuthenticationTest {
   private EtcdClient rootClient(Path file) {
     RootUser root = new RootUser(file, etcd.clientUrl);
     return new EtcdClient(
-        PemFiles.NONE, root.user(), List.of(), Optional.empty(), () -> 0, Optional.of(root));
+        PemFiles.NONE,
+        root.user(),
+        List.of(),
+        Optional.empty(),
+        () -> 0,
+        Optional.of(root),
+        PemFiles.NONE);
   }
 
   @Test

@@ -81,7 +81,7 @@ class CompanionDefragTest {
         new CompanionDefrag.Parts(
             "c",
             client.cluster(),
-            client.companionLock(() -> now),
+            client.companionLock(TestClients::owner, () -> now),
             () -> disk,
             Optional::empty,
             () -> now,
@@ -103,7 +103,9 @@ class CompanionDefragTest {
   }
 
   private Answer take() throws E2dException {
-    return client.companionLock(() -> now).take(List.of(first.clientUrl), "another", TIME, TIME);
+    return client
+        .companionLock(TestClients::owner, () -> now)
+        .take(List.of(first.clientUrl), "another", TIME, TIME);
   }
 
   private Hold taken() throws E2dException {
@@ -225,7 +227,8 @@ class CompanionDefragTest {
             List.of(),
             Optional.empty(),
             () -> QUOTA,
-            Optional.empty());
+            Optional.empty(),
+            PemFiles.NONE);
 
     plan(reading()).action().run();
 
@@ -248,7 +251,8 @@ class CompanionDefragTest {
             List.of(),
             Optional.empty(),
             () -> QUOTA / 2,
-            Optional.empty());
+            Optional.empty(),
+            PemFiles.NONE);
     first.etcdctl("defrag");
 
     assertRefused("NOSPACE stays", () -> plan(reading()).action().run());

@@ -52,7 +52,8 @@ class Etcd34Test {
           List.of(),
           Optional.empty(),
           () -> 0,
-          Optional.empty());
+          Optional.empty(),
+          PemFiles.NONE);
   private final List<Long> askedToPromote = new CopyOnWriteArrayList<>();
   private volatile String validToken = "first";
 

@@ -82,7 +82,8 @@ class EtcdClientTest {
             List.of(etcd.clientUrl),
             Optional.empty(),
             () -> 0,
-            Optional.empty())) {
+            Optional.empty(),
+            PemFiles.NONE)) {
       assertEquals(etcd.clientUrl, node.cluster().read(secured, TIME).endpoint());
     }
   }

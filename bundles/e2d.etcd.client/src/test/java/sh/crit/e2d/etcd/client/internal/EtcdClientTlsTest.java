@@ -159,7 +159,8 @@ class EtcdClientTlsTest {
             List.of(),
             OwnListener.of(other, etcd.clientUrl),
             () -> 0,
-            Optional.empty())) {
+            Optional.empty(),
+            PemFiles.NONE)) {
       client.changes().watch(etcd.clientUrl, 1, TIME).close();
       for (Executable call :
           List.<Executable>of(

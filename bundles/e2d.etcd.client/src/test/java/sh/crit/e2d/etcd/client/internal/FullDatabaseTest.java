@@ -36,7 +36,8 @@ class FullDatabaseTest {
           List.of(),
           Optional.empty(),
           () -> QUOTA,
-          Optional.empty());
+          Optional.empty(),
+          PemFiles.NONE);
   private RealEtcd etcd;
 
   @BeforeEach

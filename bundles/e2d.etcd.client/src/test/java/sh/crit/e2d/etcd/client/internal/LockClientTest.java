@@ -38,7 +38,7 @@ class LockClientTest {
 
   @TempDir Path dir;
   private final EtcdClient client = new EtcdClient(new PemFiles("", "", ""));
-  private final EtcdLock lock = client.lock();
+  private final EtcdLock lock = client.lock(TestClients::owner);
   private RealEtcd etcd;
 
   private void start(String... flags) {
@@ -83,6 +83,21 @@ class LockClientTest {
     first.close();
     assertEquals("n2: remove n1", heldBy(take("n3: defrag", LIFE)), "released only once");
     second.close();
+  }
+
+  @Test
+  void onlyTheNextProcessOfTheSameNodeTakesOverALock() throws Exception {
+    start();
+    List<String> urls = List.of(etcd.clientUrl);
+    Hold abandoned = taken("defrag", LIFE);
+    EtcdLock otherNode = client.lock(() -> new LockOwner("other", "next"));
+    EtcdLock restarted = client.lock(() -> new LockOwner("node", "next"));
+
+    assertEquals("defrag", heldBy(otherNode.take(urls, "remove", LIFE, TIME)));
+    assertInstanceOf(Answer.Taken.class, restarted.take(urls, "defrag again", LIFE, TIME));
+
+    assertEquals("defrag again", heldBy(restarted.take(urls, "remove", LIFE, TIME)));
+    assertThrows(E2dException.class, () -> abandoned.renew(TIME));
   }
 
   @Test

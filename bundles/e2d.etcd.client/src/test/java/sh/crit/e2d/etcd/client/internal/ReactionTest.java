@@ -88,6 +88,7 @@ class ReactionTest {
         List.of(),
         Optional.empty(),
         () -> 0,
-        Optional.empty());
+        Optional.empty(),
+        PemFiles.NONE);
   }
 }

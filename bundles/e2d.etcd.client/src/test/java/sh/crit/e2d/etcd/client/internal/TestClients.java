@@ -13,6 +13,10 @@ public final class TestClients {
   }
 
   public static EtcdLock lock(EtcdClient client) {
-    return client.lock();
+    return client.lock(TestClients::owner);
+  }
+
+  static LockOwner owner() {
+    return new LockOwner("node", "process");
   }
 }
