@@ -10,6 +10,7 @@ package sh.crit.e2d.api.service;
  *     unless this is a standby
  * @param summary all this in one line
  * @param problem what needs an operator, in one line; empty for nothing
+ * @param refusesClients whether this standby serves no reads, because its users may be outdated
  */
 public record StandbyView(
     Role role,
@@ -18,7 +19,8 @@ public record StandbyView(
     long revisionsBehind,
     double secondsBehind,
     String summary,
-    String problem) {
+    String problem,
+    boolean refusesClients) {
 
   /** The parts. */
   public enum Role {

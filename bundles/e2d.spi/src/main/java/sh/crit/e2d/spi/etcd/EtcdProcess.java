@@ -1,6 +1,7 @@
 package sh.crit.e2d.spi.etcd;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.osgi.annotation.versioning.ProviderType;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -70,6 +71,14 @@ public interface EtcdProcess {
   default boolean isReadOnly() {
     return false;
   }
+
+  /**
+   * Sets the condition under which the clients of a {@link #isReadOnly read-only} etcd get data.
+   * They get none before the first call. If it does not hold now, their connections end.
+   *
+   * @param admitted asked after etcd has sent data and before a client gets it, by any thread
+   */
+  default void admitClients(BooleanSupplier admitted) {}
 
   /**
    * The version of the running etcd, for example {@code 3.5.30}; if none is running, of the one

@@ -38,6 +38,9 @@ public interface EtcdStandby {
   /** Reads the state of the cluster through its quorum. */
   State read(List<String> endpoints) throws E2dException;
 
+  /** Reads the state as far as one member has applied it, without a quorum. */
+  State readLocally(String endpoint) throws E2dException;
+
   /**
    * Replaces the role, unless it has changed since it was read.
    *

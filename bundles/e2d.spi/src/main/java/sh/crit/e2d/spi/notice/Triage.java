@@ -100,6 +100,11 @@ public final class Triage {
               POSSIBLY_UNAVAILABLE, "unknown: e2d cannot query etcd, which may still serve clients")
           : new Access(UNAVAILABLE, outage());
     }
+    if (refusesClients()) {
+      return new Access(
+          UNAVAILABLE,
+          "no: this standby also refuses reads until it has the current users of its primary");
+    }
     if (is(StandbyView.Role.STANDBY)) {
       return new Access(
           READ_ONLY, "no: a standby serves only reads, and clients write to its primary");
@@ -145,9 +150,7 @@ public final class Triage {
       return "intact, but it lacks the writes that the new primary has accepted";
     }
     if (is(StandbyView.Role.STANDBY)) {
-      return !quorum || warns(WarningCode.STANDBY_REPLICATION)
-          ? "at risk in a failover: this copy may lack the primary's latest writes"
-          : "no known risk: this cluster replicates its primary";
+      return dataOfStandby();
     }
     if (!quorum || isMajorityUnreachable()) {
       return waits(WaitingState.RESTART) && status.requiredClusterSize() == 1
@@ -172,6 +175,15 @@ public final class Triage {
     return status.requiredClusterSize() == 1
         ? "intact, but on only one member; " + backups()
         : "no known risk: the data is replicated and backed up";
+  }
+
+  private String dataOfStandby() {
+    if (refusesClients() && quorum) {
+      return "at risk in a failover: this copy may lack the primary's latest users and roles";
+    }
+    return !quorum || warns(WarningCode.STANDBY_REPLICATION)
+        ? "at risk in a failover: this copy may lack the primary's latest writes"
+        : "no known risk: this cluster replicates its primary";
   }
 
   private String dataWithoutQuorum() {
@@ -447,6 +459,10 @@ public final class Triage {
 
   private boolean isLocal(MemberView member) {
     return member.name().equals(status.node());
+  }
+
+  private boolean refusesClients() {
+    return status.standby().filter(StandbyView::refusesClients).isPresent();
   }
 
   private boolean is(StandbyView.Role role) {

@@ -46,12 +46,19 @@ public interface Replication {
     return 0;
   }
 
+  /** The version of this member's users and roles, which each change raises; 0 if it is unknown. */
+  long ownUsers();
+
+  /** The versions of the users in a store, as of its newest backup. */
+  Users users(String url) throws E2dException;
+
   /**
-   * Whether the cluster of a store has changed its users or roles since this member got its own.
+   * Versions of users and roles, as in {@link #ownUsers}.
+   *
+   * @param backedUp the version in a full backup
+   * @param latest the last version that is known after that backup
    */
-  default boolean hasNewerUsers(String url) throws E2dException {
-    return false;
-  }
+  record Users(long backedUp, long latest) {}
 
   /** Begins to read the changes of a history; uses the store when it is asked. */
   Tail tail(String url, History history);
@@ -88,6 +95,12 @@ public interface Replication {
      *     gone on with another history
      */
     Optional<Changes> after(long revision, boolean search) throws E2dException;
+
+    /**
+     * The latest version of the primary's users that is known; 0 for none. It includes every change
+     * of users before a revision that {@link #after} has returned. This lists nothing.
+     */
+    long users() throws E2dException;
 
     /**
      * For a caller that cannot wait, after a search that has found no changes.

@@ -54,7 +54,7 @@ class TriageTest {
         List.of(),
         Notice.messages(warnings),
         facts.contains("!alarm") ? Notice.messages(warnings) : List.of(),
-        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", ""))
+        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", "", false))
             .filter(any -> words.contains("standby")),
         List.of(),
         List.of(),

@@ -115,6 +115,11 @@ final class GuardedProcess implements EtcdProcess {
   }
 
   @Override
+  public void admitClients(BooleanSupplier admitted) {
+    process.admitClients(admitted);
+  }
+
+  @Override
   public String version() throws E2dException {
     return process.version();
   }

@@ -9,6 +9,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.ClientGate;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Promotion;
 import sh.crit.e2d.standby.internal.state.StandbyMemory;
@@ -40,11 +41,13 @@ final class RoleKeeper {
 
   private final StandbyParts parts;
   private final StandbyNode node;
+  private final ClientGate gate;
   private Optional<EtcdStandby.Leases> leases = Optional.empty();
   private OptionalLong succeeded = OptionalLong.empty();
   private boolean checked;
 
-  RoleKeeper(StandbyParts parts) {
+  RoleKeeper(StandbyParts parts, ClientGate gate) {
+    this.gate = gate;
     this.parts = parts;
     this.node = parts.node();
   }
@@ -64,9 +67,11 @@ final class RoleKeeper {
       close();
       return OFTEN;
     }
+    long begun = node.nanos();
     State state = parts.state();
     checked = true;
     Optional<ClusterRole> role = ClusterRole.of(state);
+    gate.note(role, begun);
     if (role.isEmpty() && known.origin() != null) {
       keepLeases();
       begin(state, known.origin());
@@ -123,6 +128,9 @@ final class RoleKeeper {
             store.call(source, () -> store.replication().term(source, origin.backup())),
             store.read(source).record().serial(),
             parts.memory().get().seen().id());
+    if (store.users(source).latest() > store.ownUsers()) {
+      role = role.withOutdatedUsers();
+    }
     if (parts
         .etcd()
         .setRole(node.clientUrl(), state, role.text(), Optional.of(origin.position()))) {

@@ -19,6 +19,7 @@ import sh.crit.e2d.standby.internal.follow.FollowOrder;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.follow.StandbyDuties;
 import sh.crit.e2d.standby.internal.primary.PrimaryDuties;
+import sh.crit.e2d.standby.internal.state.ClientGate;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyMemory;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
@@ -46,6 +47,7 @@ final class Standby {
 
   private final StandbyParts parts;
   private final StandbyNode node;
+  private final ClientGate gate;
   private final RoleKeeper keeper;
   private final StandbyDuties following;
   private final PrimaryDuties leading;
@@ -53,7 +55,8 @@ final class Standby {
   Standby(StandbyParts parts) {
     this.parts = parts;
     this.node = parts.node();
-    this.keeper = new RoleKeeper(parts);
+    this.gate = new ClientGate(parts);
+    this.keeper = new RoleKeeper(parts, gate);
     this.following = new StandbyDuties(parts);
     this.leading = new PrimaryDuties(parts);
   }
@@ -237,8 +240,13 @@ final class Standby {
     return parts.memory().get().standby();
   }
 
+  /** See {@link ClientGate#admitsClients}. */
+  boolean admitsClients() {
+    return gate.admitsClients();
+  }
+
   Optional<StandbyView> view() {
-    return isStandby() ? Optional.of(following.lag().view()) : leading.view();
+    return isStandby() ? Optional.of(following.lag().view(gate.isClosed())) : leading.view();
   }
 
   /** Called after the loops have ended. */

@@ -75,6 +75,7 @@ final class StandbyService implements StandbyControl {
 
   @Override
   public void start() {
+    process.admitClients(standby::admitsClients);
     Questions.Responder wake =
         text -> {
           wakeLoops();
@@ -94,6 +95,7 @@ final class StandbyService implements StandbyControl {
     boolean was = standby.isStandby();
     process.guard();
     Duration pause = standby.keepRole(woken);
+    process.admitClients(standby::admitsClients);
     if (standby.isStandby() != was || pause.isZero()) {
       storeLoop.wake();
     }

@@ -31,6 +31,12 @@ final class SimBucket {
   /** Whether a backup has revisions whose changes are still awaited. */
   boolean late;
 
+  /** The last version of the users that the primary has noted. */
+  long users;
+
+  /** Whether a restore gets the stored changes too. They bring no users. */
+  boolean offersChanges;
+
   /** Oldest first. */
   final List<Backup> backups = new ArrayList<>();
 
@@ -39,7 +45,8 @@ final class SimBucket {
   private final SimRegions world;
   private int versions;
 
-  record Backup(String id, History history, long term, long revision, Map<String, Long> keys) {}
+  record Backup(
+      String id, History history, long term, long revision, Map<String, Long> keys, long users) {}
 
   SimBucket(SimRegions world) {
     this.world = world;
@@ -95,13 +102,19 @@ final class SimBucket {
   }
 
   void backUp(SimEtcd etcd) {
+    backUp(etcd, etcd.users);
+  }
+
+  private void backUp(SimEtcd etcd, long itsUsers) {
     backups.add(
         new Backup(
             "b" + versions++,
             etcd.history(),
             etcd.term,
             etcd.revision,
-            new LinkedHashMap<>(etcd.keys)));
+            new LinkedHashMap<>(etcd.keys),
+            itsUsers));
+    users = etcd.users;
   }
 
   /** Makes a first backup, or stores the changes since the last call. */
@@ -109,10 +122,14 @@ final class SimBucket {
     if (newest().filter(backup -> backup.history().equals(etcd.history())).isEmpty()) {
       backUp(etcd);
     }
+    users = etcd.users;
     NavigableMap<Long, Revision> chain =
         changes.computeIfAbsent(etcd.history(), any -> new TreeMap<>());
     long reach = chain.isEmpty() ? newest().orElseThrow().revision() : chain.lastKey();
     chain.putAll(etcd.log.tailMap(reach, false));
+    if (offersChanges) {
+      backUp(etcd, newest().orElseThrow().users());
+    }
   }
 
   Optional<Changes> after(History history, long revision) throws E2dException {

@@ -32,6 +32,11 @@ record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements E
   }
 
   @Override
+  public State readLocally(String endpoint) {
+    return region.etcd.state(false);
+  }
+
+  @Override
   public boolean setRole(String endpoint, State read, String role, Optional<Position> position)
       throws E2dException {
     SimEtcd etcd = etcd();

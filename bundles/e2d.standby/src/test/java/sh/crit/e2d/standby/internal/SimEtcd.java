@@ -51,6 +51,10 @@ final class SimEtcd {
 
   long revision;
   long term = 2;
+
+  /** The version of its users. */
+  long users = 1;
+
   String role = "";
   long roleRevision;
   Position position = Position.NONE;

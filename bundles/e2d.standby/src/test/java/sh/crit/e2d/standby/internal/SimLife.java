@@ -98,8 +98,14 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   @Override
-  public boolean hasNewerUsers(String url) {
-    return world.usersChanged;
+  public long ownUsers() {
+    return region.etcd.users;
+  }
+
+  @Override
+  public Users users(String url) throws E2dException {
+    SimBucket store = store(url);
+    return new Users(store.newest().map(SimBucket.Backup::users).orElse(0L), store.users);
   }
 
   @Override
@@ -108,6 +114,11 @@ final class SimLife implements StandbyNode, Replication {
       @Override
       public Optional<Changes> after(long revision, boolean search) throws E2dException {
         return store(url).after(history, revision);
+      }
+
+      @Override
+      public long users() throws E2dException {
+        return store(url).users;
       }
 
       @Override

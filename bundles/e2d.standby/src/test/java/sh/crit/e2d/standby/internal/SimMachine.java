@@ -88,7 +88,9 @@ final class SimMachine {
 
   /** A new life, because calls that were under way have ended with the old etcd. */
   void restored(String backup, long revision) throws E2dException {
-    boot();
+    if (!region.commandsOutlastRestores) {
+      boot();
+    }
     standby.restoring(backup, Path.of(Long.toString(revision)), Optional.of(world.now()));
     restart();
     running = true;

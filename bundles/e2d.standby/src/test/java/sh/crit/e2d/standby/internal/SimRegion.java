@@ -29,6 +29,10 @@ final class SimRegion {
 
   int leader;
   boolean records = true;
+
+  /** Whether a node keeps its life across a restore, as a command that waits for one needs. */
+  boolean commandsOutlastRestores;
+
   long freeBytes = Long.MAX_VALUE;
 
   /** Runs while a node verifies a backup for a restore. */
@@ -171,6 +175,7 @@ final class SimRegion {
         new SimEtcd(
             world.random.nextInt(1, 1 << 20), restored.revision() + BUMP * (1 + world.millis()));
     etcd.keys.putAll(restored.keys());
+    etcd.users = restored.users();
     world.log(name + " is restored from " + source + " as " + HexId.format(etcd.id));
     for (SimMachine machine : machines) {
       machine.restored(backup, restored.revision());

@@ -24,9 +24,6 @@ final class SimRegions {
   final List<SimRegion> regions = new ArrayList<>();
   SimMutant mutant = SimMutant.NONE;
 
-  /** Whether the primary has other users than its standbys. */
-  boolean usersChanged;
-
   private final List<Actor> actors = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
   private long millis;

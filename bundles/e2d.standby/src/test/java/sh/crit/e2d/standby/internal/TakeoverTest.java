@@ -20,6 +20,7 @@ import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.spi.order.PreparedOrder;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
+import sh.crit.e2d.standby.internal.state.ClientGate;
 
 /** A primary and a new standby in the simulator, with one kind of trouble at a time. */
 class TakeoverTest {
@@ -81,11 +82,87 @@ class TakeoverTest {
   }
 
   @Test
-  void theStatusAndThePlanTellOfFormerUsers() throws E2dException {
-    world.usersChanged = true;
-    world.pass(65_000);
-    assertTrue(view(standby).problem().contains("outdated users"), view(standby).problem());
-    assertTakesOverWithAllWrites(plan(false, "has outdated users and roles"));
+  void noNodeServesAWriteToTheUsersFromBeforeIt() {
+    primary.store.offersChanges = true;
+    world.pass(10_000);
+    assertTrue(node.standby().admitsClients());
+    long changedAt = primary.etcd.revision;
+    primary.etcd.users++;
+    for (int millis = 0; millis < 20_000; millis += 20) {
+      world.pass(20);
+      boolean exposed =
+          standby.etcd.users < primary.etcd.users && standby.etcd.position.revision() > changedAt;
+      standby.machines.forEach(each -> assertFalse(exposed && each.standby().admitsClients()));
+    }
+    assertTrue(view(standby).refusesClients());
+    assertTrue(view(standby).problem().contains("refuses clients"), view(standby).problem());
+    assertTrue(view(standby).secondsBehind() < 5, view(standby).summary());
+
+    primary.store.backUp(primary.etcd);
+    world.pass(60_000);
+    assertEquals(primary.etcd.users, standby.etcd.users);
+    assertEquals("", view(standby).problem());
+    standby.machines.forEach(each -> assertTrue(each.standby().admitsClients()));
+  }
+
+  @Test
+  void aNodeThatHasNotReadItsRoleLatelyAsksItsMember() {
+    world.pass(10_000);
+    ClientGate stalled = new ClientGate(node.parts());
+    stalled.note(standby.etcd.role(), node.parts().node().nanos());
+    long changedAt = primary.etcd.revision;
+    primary.etcd.users++;
+    world.every(
+        () -> {
+          assertFalse(standby.etcd.position.revision() > changedAt && stalled.admitsClients());
+          return Duration.ofMillis(10);
+        });
+    world.pass(20_000);
+    assertTrue(standby.etcd.position.revision() > changedAt);
+  }
+
+  @Test
+  void aFailoverKeepsOutdatedUsersAndSaysSo() throws E2dException {
+    primary.etcd.users++;
+    world.pass(10_000);
+    powerOffThePrimary();
+
+    List<String> done = plan(true, "has outdated users and roles").action().run();
+
+    assertTrue(standby.takesWrites());
+    assertTrue(done.toString().contains("outdated users"), done.toString());
+  }
+
+  @Test
+  void aSwitchoverStartsOverOnceAndNamesALaterChange() throws E2dException {
+    standby.commandsOutlastRestores = true;
+    primary.store.offersChanges = true;
+    primary.etcd.users++;
+    primary.store.backUp(primary.etcd);
+    primary.etcd.users++;
+    world.pass(30_000);
+
+    assertTakesOverWithAllWrites(plan(false, "have changed again"));
+    assertEquals(primary.etcd.users - 1, standby.etcd.users);
+  }
+
+  @Test
+  void aSwitchoverWaitsForABackupWithTheNewUsers() throws E2dException {
+    primary.etcd.users++;
+    world.pass(10_000);
+
+    assertFails(plan(false, "first reinitializes").action()::run, "run e2d snapshot there");
+    assertTrue(primary.takesWrites());
+  }
+
+  @Test
+  void aChangeOfUsersThatThePlanDidNotNameCancelsASwitchover() throws E2dException {
+    PreparedOrder plan = plan(false, NO_LOSS);
+    primary.etcd.users++;
+
+    assertFails(plan.action()::run, "since the plan");
+    world.pass(10_000);
+    assertTrue(primary.takesWrites());
   }
 
   @Test

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
@@ -92,23 +93,33 @@ final class Answers {
 
   /**
    * Ready means that clients may use this node's etcd. A learner is not ready: it rejects writes.
-   * Nor is a member whose data is wrong. No etcd is asked, because a member that hangs would make
-   * the probes of all others time out.
+   * Nor is a member whose data is wrong, or a standby that refuses clients. No etcd is asked,
+   * because a member that hangs would make the probes of all others time out.
    */
   private Answer ready() {
     Optional<StatusView> status = sources.appliance().map(Appliance::localStatus);
-    Optional<String> wrongData =
+    Optional<String> refusal =
         status
             .flatMap(StatusView::ownAilment)
             .filter(own -> own.cause() == Ailment.Cause.DATA_DIFFERS)
-            .map(Ailment::summary);
-    boolean ready = wrongData.isEmpty() && status.filter(Answers::serves).isPresent();
+            .map(Ailment::summary)
+            .or(() -> status.filter(Answers::serves).flatMap(Answers::standbyRefusal));
+    boolean ready = refusal.isEmpty() && status.filter(Answers::serves).isPresent();
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("ready", ready);
     answer.put("state", status.map(s -> s.state().name()).orElse(NodeStatus.STARTING.name()));
-    answer.put("reason", wrongData.or(() -> status.map(StatusView::reason)).orElse(NOT_READY));
+    answer.put("reason", refusal.or(() -> status.map(StatusView::reason)).orElse(NOT_READY));
     answer.put("waitingFor", status.map(StatusView::waitingFor).orElse(List.of()));
     return Answer.json(ready, answer);
+  }
+
+  private static Optional<String> standbyRefusal(StatusView status) {
+    return status
+        .standby()
+        .filter(StandbyView::refusesClients)
+        .map(
+            standby ->
+                "this standby refuses clients until it has the current users of its primary");
   }
 
   /**

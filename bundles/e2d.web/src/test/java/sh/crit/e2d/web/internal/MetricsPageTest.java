@@ -44,7 +44,8 @@ class MetricsPageTest {
     sources.deletions = List.of(FakeSources.deletion(7, 120, Instant.EPOCH, true));
     sources.remember("2026-01-03T00:00:00Z");
     sources.standby =
-        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", ""));
+        Optional.of(
+            new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", "", false));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new Metrics(sources, "1.2.3").write(out);
     metrics = out.toString(StandardCharsets.UTF_8);

@@ -186,11 +186,14 @@ class StatusPageTest {
   void aStandbyShowsWhomItFollowsAndAPrimaryItsStandby() throws Exception {
     assertEquals("", browser.text("#standby-section"));
 
-    reopen(new StandbyView(StandbyView.Role.STANDBY, "s3://east", 70, 12, 3.2, "standby", ""));
+    reopen(
+        new StandbyView(StandbyView.Role.STANDBY, "s3://east", 70, 12, 3.2, "standby", "", false));
     String standby = browser.awaitText("#standby", "12 revisions, 3 s");
     assertTrue(standby.matches("(?s).*Replicates from\\s+s3://east.*"), standby);
 
-    reopen(new StandbyView(StandbyView.Role.PRIMARY, "s3://west", 0, 0, 0, "with a standby", ""));
+    reopen(
+        new StandbyView(
+            StandbyView.Role.PRIMARY, "s3://west", 0, 0, 0, "with a standby", "", false));
     String primary = browser.awaitText("#standby", "s3://west");
     assertTrue(primary.contains("with a standby") && !primary.contains("Lag"), primary);
   }

@@ -116,7 +116,8 @@ class HeldNodesTest {
 
   @Test
   void silentMembersOfAStandbyMayStillVote() {
-    bench.standby = Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", ""));
+    bench.standby =
+        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", "", false));
     bench.etcds.answering = Set.of(1L);
 
     String warning = String.join("", laterWarnings(() -> {}));

@@ -36,13 +36,22 @@ final class StandbyClient implements EtcdStandby {
 
   @Override
   public State read(List<String> endpoints) throws E2dException {
-    return any.member("etcd.standby", endpoints, deadline, true, StandbyClient::state);
+    return any.member(
+        "etcd.standby",
+        endpoints,
+        deadline,
+        true,
+        (url, calls, status) -> state(status, calls.read(StandbyKeys.FIRST, StandbyKeys.ALL)));
+  }
+
+  @Override
+  public State readLocally(String endpoint) throws E2dException {
+    MemberCalls calls = calls("etcd.standby", endpoint);
+    return state(calls.status(), calls.read(StandbyKeys.FIRST, StandbyKeys.ALL_LOCALLY));
   }
 
   /** The status is older than the read, so the revision is one from after its fences. */
-  private static State state(String url, MemberCalls calls, StatusResponse status)
-      throws E2dException {
-    GetResponse keys = calls.read(StandbyKeys.FIRST, StandbyKeys.ALL);
+  private static State state(StatusResponse status, GetResponse keys) {
     Optional<KeyValue> role = StandbyKeys.find(keys, StandbyKeys.ROLE);
     return new State(
         keys.getHeader().getClusterId(),

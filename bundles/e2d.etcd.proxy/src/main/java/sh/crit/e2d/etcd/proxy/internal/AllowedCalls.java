@@ -1,12 +1,15 @@
 package sh.crit.e2d.etcd.proxy.internal;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmRequest.AlarmAction;
+import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +30,11 @@ public final class AllowedCalls {
   public static final String REFUSAL =
       "e2d: this cluster is read-only: it is a standby, or another one has taken over; see e2d"
           + " status";
+
+  /** The answer to calls for data while clients are not admitted. */
+  public static final String OUTDATED_USERS =
+      "e2d: this standby refuses clients until it has the current users and roles of its primary;"
+          + " see e2d status";
 
   private static final String TRANSACTION = "/etcdserverpb.KV/Txn";
   private static final String ALARM = "/etcdserverpb.Maintenance/Alarm";
@@ -49,6 +57,18 @@ public final class AllowedCalls {
   private static final Pattern CALLS_OF_NODES =
       Pattern.compile(
           "/etcdserverpb\\.(Cluster/Member(Add|Remove|Update|Promote)|Maintenance/Downgrade)");
+
+  private static final Pattern CALLS_WITHOUT_DATA =
+      Pattern.compile(
+          "/etcdserverpb\\.(Cluster/\\w+|Auth/(Authenticate|AuthStatus)"
+              + "|Maintenance/(Status|Alarm|Defragment|Downgrade|Hash|HashKV|MoveLeader))"
+              + "|/grpc\\.health\\.v1\\.Health/\\w+");
+
+  /** Each cluster writes these keys for itself, so none of them comes from the primary. */
+  private static final List<ByteString> OWN_PREFIXES =
+      List.of(ByteString.copyFromUtf8("/_e2d/"), ByteString.copyFromUtf8(EtcdStandby.PREFIX));
+
+  private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
   private static final Pattern PAGES =
       Pattern.compile("/(health|metrics|version|(livez|readyz)(/\\w+)?)(\\?[\\w=&]*)?");
@@ -80,13 +100,19 @@ public final class AllowedCalls {
     return path.equals(TRANSACTION) || path.equals(ALARM);
   }
 
+  /** Whether the answer may show keys, values or users. The nodes need all other calls. */
+  static boolean returnsData(String path) {
+    return !CALLS_WITHOUT_DATA.matcher(path).matches() && !isPage(path);
+  }
+
   static boolean isPage(String path) {
     return PAGES.matcher(path).matches();
   }
 
   /**
    * Returns the body that etcd gets for a gRPC call whose content decides; empty if it is refused.
-   * It is encoded anew, because etcd's parser can read the client's bytes as another request.
+   * That of a range decides only while clients are not admitted. It is encoded anew, because etcd's
+   * parser can read the client's bytes as another request.
    */
   static Optional<byte[]> checked(String path, byte[] body) {
     ByteBuffer in = ByteBuffer.wrap(body);
@@ -94,13 +120,20 @@ public final class AllowedCalls {
       return Optional.empty();
     }
     try {
-      return path.equals(ALARM)
-          ? Optional.of(AlarmRequest.parseFrom(in))
-              .filter(AllowedCalls::leavesFences)
-              .map(AllowedCalls::body)
-          : Optional.of(TxnRequest.parseFrom(in))
-              .filter(AllowedCalls::onlyReads)
-              .map(AllowedCalls::body);
+      return switch (path) {
+        case ALARM ->
+            Optional.of(AlarmRequest.parseFrom(in))
+                .filter(AllowedCalls::leavesFences)
+                .map(AllowedCalls::body);
+        case RANGE ->
+            Optional.of(RangeRequest.parseFrom(in))
+                .filter(AllowedCalls::showsNoData)
+                .map(AllowedCalls::body);
+        default ->
+            Optional.of(TxnRequest.parseFrom(in))
+                .filter(AllowedCalls::onlyReads)
+                .map(AllowedCalls::body);
+      };
     } catch (InvalidProtocolBufferException e) {
       return Optional.empty();
     }
@@ -121,6 +154,18 @@ public final class AllowedCalls {
     return request.getUnknownFields().asMap().isEmpty()
         && (request.getAction() == AlarmAction.GET
             || (request.getAction() == AlarmAction.DEACTIVATE && !fence));
+  }
+
+  /** The other nodes read e2d's own keys, and compare the number of all keys. */
+  private static boolean showsNoData(RangeRequest request) {
+    ByteString first = request.getKey();
+    ByteString end = request.getRangeEnd().isEmpty() ? first : request.getRangeEnd();
+    boolean own =
+        OWN_PREFIXES.stream()
+            .anyMatch(prefix -> first.startsWith(prefix) && end.startsWith(prefix));
+    boolean total =
+        request.getCountOnly() && first.equals(ALL_KEYS) && request.getRangeEnd().equals(ALL_KEYS);
+    return request.getUnknownFields().asMap().isEmpty() && (own || total);
   }
 
   private static boolean onlyReads(TxnRequest request) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -39,10 +40,13 @@ final class Http2Relay extends Http2Peer.Forwarder {
   private static final int REQUEST_HEADER_BYTES = 1 << 13;
   private static final int ANSWER_HEADER_BYTES = 1 << 20;
   private static final String FAILED_PRECONDITION = "9";
+  private static final String UNAVAILABLE = "14";
 
   private final Http2Peer client;
   private final Http2Peer etcd;
   private final Predicate<String> node;
+  private final BooleanSupplier admitted;
+  private volatile boolean carriesData;
   private final CountDownLatch greeted = new CountDownLatch(1);
 
   /** Calls whose content decides and whose end has not arrived, by stream. */
@@ -62,12 +66,19 @@ final class Http2Relay extends Http2Peer.Forwarder {
 
   /**
    * @param node whether the client may be another node, given the user agent of its call
+   * @param admitted whether clients may get data now
    */
-  Http2Relay(Http2Peer client, Http2Peer etcd, Predicate<String> node) {
+  Http2Relay(Http2Peer client, Http2Peer etcd, Predicate<String> node, BooleanSupplier admitted) {
     super(etcd);
+    this.admitted = admitted;
     this.client = client;
     this.etcd = etcd;
     this.node = node;
+  }
+
+  /** Whether etcd has been asked for data on this connection. */
+  boolean carriesData() {
+    return carriesData;
   }
 
   /** Passes on what etcd sends, until the connection ends. */
@@ -75,6 +86,16 @@ final class Http2Relay extends Http2Peer.Forwarder {
     try {
       etcd.read(
           new Http2Peer.Forwarder(client) {
+            @Override
+            public int onDataRead(
+                ChannelHandlerContext ctx, int stream, ByteBuf data, int padding, boolean end)
+                throws Http2Exception {
+              if (carriesData && !admitted.getAsBoolean()) {
+                throw new Http2Exception(Http2Error.CANCEL, AllowedCalls.OUTDATED_USERS);
+              }
+              return super.onDataRead(ctx, stream, data, padding, end);
+            }
+
             @Override
             public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
                 throws Http2Exception {
@@ -103,15 +124,30 @@ final class Http2Relay extends Http2Peer.Forwarder {
       throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "these are not the headers of a call");
     }
     String path = headers.path().toString();
+    String agent = String.join(" ", headers.getAll("user-agent"));
     boolean checked = AllowedCalls.dependsOnContent(path) && !end;
+    if (!checked && !AllowedCalls.allows(path, node.test(agent))) {
+      refuseAtOnce(stream, headers, false);
+      return;
+    }
+    if (AllowedCalls.returnsData(path)) {
+      if (admitted.getAsBoolean()) {
+        carriesData = true;
+      } else if (path.equals(AllowedCalls.RANGE) && !end) {
+        checked = true;
+      } else {
+        refuseAtOnce(stream, headers, true);
+        return;
+      }
+    }
     if (checked) {
       held.put(stream, new HeldCall(path));
     }
-    String agent = String.join(" ", headers.getAll("user-agent"));
-    if (checked || AllowedCalls.allows(path, node.test(agent))) {
-      etcd.headers(stream, headers, end);
-      return;
-    }
+    etcd.headers(stream, headers, end);
+  }
+
+  private void refuseAtOnce(int stream, Http2Headers headers, boolean forUsers)
+      throws Http2Exception {
     Http2Headers harmless =
         new DefaultHttp2Headers()
             .method("POST")
@@ -121,7 +157,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
             .add("content-type", "application/grpc")
             .add("te", "trailers");
     etcd.headers(stream, harmless, false);
-    refuse(stream, headers.getAll("content-type").toString().contains("grpc"));
+    refuse(stream, headers.getAll("content-type").toString().contains("grpc"), forUsers);
   }
 
   @Override
@@ -137,7 +173,7 @@ final class Http2Relay extends Http2Peer.Forwarder {
     if (end) {
       release(stream, call);
     } else if (held.values().stream().mapToInt(each -> each.counted).sum() >= MAX_HELD) {
-      refuse(stream, true);
+      refuse(stream, call);
     }
     return 0;
   }
@@ -158,21 +194,27 @@ final class Http2Relay extends Http2Peer.Forwarder {
       etcd.data(stream, Unpooled.wrappedBuffer(checked.get()), 0, true);
       forget(stream, checked.get().length);
     } else {
-      refuse(stream, true);
+      refuse(stream, call);
     }
+  }
+
+  private void refuse(int stream, HeldCall call) throws Http2Exception {
+    refuse(stream, true, call.path.equals(AllowedCalls.RANGE));
   }
 
   /**
    * Answers first, because etcd may reset the stream when it is cancelled. etcd drops what follows
    * on the stream.
+   *
+   * @param forUsers whether the call is refused only for now, so that the client tries again
    */
-  private void refuse(int stream, boolean grpc) throws Http2Exception {
+  private void refuse(int stream, boolean grpc, boolean forUsers) throws Http2Exception {
     Http2Headers answer =
         new DefaultHttp2Headers()
             .status(grpc ? "200" : "403")
             .add("content-type", "application/grpc")
-            .add("grpc-status", FAILED_PRECONDITION)
-            .add("grpc-message", AllowedCalls.REFUSAL);
+            .add("grpc-status", forUsers ? UNAVAILABLE : FAILED_PRECONDITION)
+            .add("grpc-message", forUsers ? AllowedCalls.OUTDATED_USERS : AllowedCalls.REFUSAL);
     greetedClient().headers(stream, answer, true);
     etcd.reset(stream, Http2Error.CANCEL.code());
     forget(stream, 0);

@@ -15,12 +15,14 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +58,8 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private final PrivatePortKeys keys;
   private final int privatePort;
   private final RejectedClients rejected;
+  private final BooleanSupplier admitted;
+  private final Map<Socket, Http2Relay> relays = new ConcurrentHashMap<>();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
   private final Map<String, SSLContext> toEtcd = new HashMap<>();
@@ -67,14 +71,17 @@ public final class ReadOnlyProxy implements AutoCloseable {
    * Listens, and serves until it is closed.
    *
    * @param tls empty for a port without TLS
+   * @param admitted whether clients may get data now
    */
   public ReadOnlyProxy(
       InetSocketAddress address,
       Optional<ClientTls> tls,
       PrivatePortKeys keys,
       int privatePort,
-      RejectedClients rejected)
+      RejectedClients rejected,
+      BooleanSupplier admitted)
       throws IOException {
+    this.admitted = admitted;
     this.tls = tls;
     this.rejected = rejected;
     this.keys = keys;
@@ -92,6 +99,18 @@ public final class ReadOnlyProxy implements AutoCloseable {
   /** False after it was closed, or could not accept a connection. */
   public boolean isServing() {
     return !listener.isClosed();
+  }
+
+  /** Ends the connections that have asked for data, unless clients are admitted. */
+  public void disconnectRefused() {
+    List<Socket> readers =
+        relays.entrySet().stream()
+            .filter(each -> each.getValue().carriesData())
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!readers.isEmpty() && !admitted.getAsBoolean()) {
+      readers.forEach(this::end);
+    }
   }
 
   private void acceptAll() {
@@ -167,11 +186,14 @@ public final class ReadOnlyProxy implements AutoCloseable {
         // The preface leaves with the first frame, because etcd allows two seconds between them.
         OutputStream out = new BufferedOutputStream(etcd.getOutputStream(), 1024);
         out.write(PREFACE);
-        Http2Relay relay = new Http2Relay(caller, new Http2Peer(etcd.getInputStream(), out), node);
+        Http2Relay relay =
+            new Http2Relay(caller, new Http2Peer(etcd.getInputStream(), out), node, admitted);
+        relays.put(plain, relay);
         threads.newThread(() -> answer(relay, plain)).start();
         relay.requests();
       }
     } finally {
+      relays.remove(plain);
       end(link);
     }
   }

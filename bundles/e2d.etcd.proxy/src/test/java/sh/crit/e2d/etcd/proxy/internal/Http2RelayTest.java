@@ -43,7 +43,7 @@ class Http2RelayTest {
 
   private void relayRequests() throws Exception {
     Http2Peer client = new Http2Peer(new ByteArrayInputStream(sent.toByteArray()), toClient);
-    Http2Relay relay = new Http2Relay(client, writing(toEtcd), agent -> false);
+    Http2Relay relay = new Http2Relay(client, writing(toEtcd), agent -> false, () -> true);
     relay.answers();
     relay.requests();
   }
@@ -92,7 +92,8 @@ class Http2RelayTest {
           }
         };
 
-    new Http2Relay(writing(taken), new Http2Peer(answer, toEtcd), agent -> false).answers();
+    new Http2Relay(writing(taken), new Http2Peer(answer, toEtcd), agent -> false, () -> true)
+        .answers();
 
     assertEquals(sent.size(), taken.size());
   }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,6 +227,11 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   @Override
   public boolean isReadOnly() {
     return readOnly.isNeeded();
+  }
+
+  @Override
+  public void admitClients(BooleanSupplier admitted) {
+    readOnly.admit(admitted);
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.FileErrors;
@@ -30,7 +31,8 @@ final class ReadOnlyPort {
   private final PrivatePortKeys keys;
   private final RejectedClients rejected;
   private Optional<String> privateUrl = Optional.empty();
-  private Optional<ReadOnlyProxy> proxy = Optional.empty();
+  private volatile Optional<ReadOnlyProxy> proxy = Optional.empty();
+  private volatile BooleanSupplier admitted = () -> false;
   private String problem = "";
 
   ReadOnlyPort(EtcdSettings settings, RejectedClients rejected) {
@@ -49,6 +51,12 @@ final class ReadOnlyPort {
     privateUrl = PrivatePort.url(arguments, keys);
     privateUrl.ifPresent(url -> OwnEtcds.redirect(advertised(), url, keys.own()));
     isNeeded();
+  }
+
+  /** See {@link EtcdSupervisor#admitClients}. */
+  void admit(BooleanSupplier condition) {
+    admitted = condition;
+    proxy.ifPresent(ReadOnlyProxy::disconnectRefused);
   }
 
   /** Whether etcd is read-only. Listens again after a failure. */
@@ -73,7 +81,8 @@ final class ReadOnlyPort {
                   url.https() ? Optional.of(new ClientTls(pem, flags)) : Optional.empty(),
                   keys,
                   privatePort,
-                  rejected));
+                  rejected,
+                  () -> admitted.getAsBoolean()));
       problem = "";
     } catch (IOException e) {
       if (!FileErrors.reason(e).equals(problem)) {

@@ -12,9 +12,15 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,7 +28,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +114,62 @@ class ReadOnlyPortTest {
     supervisor.start(node.launch(EtcdLaunch.Mode.RESTART));
     assertFalse(supervisor.isReadOnly());
     await().atMost(TestNode.TIMEOUT).untilAsserted(() -> node.etcdctl("put", "key", "now"));
+  }
+
+  @Test
+  void clientsThatAreNotAdmittedGetNoDataAndTheNodesGoOn() throws Exception {
+    start();
+    AtomicBoolean admitted = new AtomicBoolean(true);
+    supervisor.admitClients(admitted::get);
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", URI.create(url()).getPort())
+            .usePlaintext()
+            .build();
+    try {
+      BlockingQueue<String> events = watchKey(channel);
+      assertEquals("0 events", events.poll(1, TimeUnit.MINUTES));
+
+      admitted.set(false);
+      asNode("put", "key", "secret");
+
+      assertEquals("UNAVAILABLE", events.poll(1, TimeUnit.MINUTES));
+    } finally {
+      channel.shutdownNow();
+    }
+    for (String call :
+        List.of("get key", "get /_e2d/ --from-key", "get /_e2d/ z", "user list", "lease list")) {
+      assertRefused("refuses clients", ("--command-timeout=2s " + call).split(" ", -1));
+    }
+    assertEquals("", node.etcdctl("get", "/_e2d/quorum"));
+    assertTrue(node.etcdctl("member", "list").contains("n1"));
+  }
+
+  private static BlockingQueue<String> watchKey(ManagedChannel channel) {
+    BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    StreamObserver<WatchResponse> answers =
+        new StreamObserver<>() {
+          @Override
+          public void onNext(WatchResponse answer) {
+            events.add(answer.getEventsCount() + " events");
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            events.add(Status.fromThrowable(failure).getCode().name());
+          }
+
+          @Override
+          public void onCompleted() {
+            events.add("completed");
+          }
+        };
+    WatchGrpc.newStub(channel)
+        .watch(answers)
+        .onNext(
+            WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY))
+                .build());
+    return events;
   }
 
   private HttpResponse<String> http(String path, String method) throws Exception {

@@ -97,6 +97,7 @@ final class TestNode {
             () -> {},
             new RestartFile(files, files.home(), () -> Optional.of(new byte[0])));
     supervisors.add(supervisor);
+    supervisor.admitClients(() -> true);
     return supervisor;
   }
 

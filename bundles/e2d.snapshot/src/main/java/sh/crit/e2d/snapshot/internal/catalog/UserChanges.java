@@ -95,17 +95,19 @@ public final class UserChanges {
     return changes.result();
   }
 
-  /** Returns the version of the users that the newest backup or its note shows; 0 if unknown. */
-  public static long latest(Catalog catalog) throws E2dException {
-    Optional<Entry> newest = catalog.listing().best();
-    if (newest.isEmpty()) {
-      return 0;
+  /**
+   * Returns the version of the users that a backup or its note shows; 0 if unknown. A note that
+   * cannot be read tells of a version after the backup's.
+   */
+  public static long latest(Catalog catalog, Entry backup) throws E2dException {
+    Origin origin = backup.origin();
+    Optional<UsersNote> note = UsersNote.read(catalog, backup.id());
+    if (note.filter(UsersNote.UNREADABLE::equals).isPresent()) {
+      return origin.authVersion() + 1;
     }
-    Origin origin = newest.get().origin();
-    return UsersNote.read(catalog, newest.get().id())
-        .filter(note -> note.isOf(origin))
-        .map(UsersNote::authVersion)
-        .orElse(origin.authVersion());
+    return Math.max(
+        origin.authVersion(),
+        note.filter(found -> found.isOf(origin)).map(UsersNote::authVersion).orElse(0L));
   }
 
   private boolean follows(Entry other) {

@@ -13,6 +13,7 @@ import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -36,6 +37,9 @@ public final class ChainTail implements Replication.Tail {
   private final ChunkStore chunks;
   private final History history;
   private Optional<Chunk> last = Optional.empty();
+
+  /** The backup whose chain is read, and the newest one. Changes of users are noted beside them. */
+  private volatile List<Entry> watched = List.of();
 
   /** Whether the last chunk was so old that the next one may have been merged. */
   private boolean behind;
@@ -74,6 +78,17 @@ public final class ChainTail implements Replication.Tail {
   }
 
   @Override
+  public long users() throws E2dException {
+    long latest = 0;
+    try (Catalog catalog = opening.open()) {
+      for (Entry backup : watched) {
+        latest = Math.max(latest, UserChanges.latest(catalog, backup));
+      }
+    }
+    return latest;
+  }
+
+  @Override
   public void requireComplete() throws E2dException {
     Optional<E2dException> missing = awaited;
     if (missing.isPresent()) {
@@ -93,13 +108,14 @@ public final class ChainTail implements Replication.Tail {
           "the primary was restored, recovered or replaced; if that was intended, run e2d follow to reinitialize this standby");
     }
     List<Entry> bases = bases(listing, revision);
+    watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
     // Before the search, because a later chain begins only after the former one has reached it.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";
     for (Entry base : bases) {
       try {
-        Optional<Changes> found = inChain(catalog, base, revision);
+        Optional<Changes> found = inChain(catalog, base, revision, newest);
         if (found.isPresent()) {
           return found;
         }
@@ -119,6 +135,10 @@ public final class ChainTail implements Replication.Tail {
     }
     awaited = late ? Optional.of(failure(ErrorCode.COMPACTED, url, what)) : Optional.empty();
     return Optional.empty();
+  }
+
+  private void watch(Entry base, Entry newest) {
+    watched = base.id().equals(newest.id()) ? List.of(base) : List.of(base, newest);
   }
 
   /** Returns the backups whose chains may have the changes after a revision. */
@@ -163,7 +183,7 @@ public final class ChainTail implements Replication.Tail {
     return stored.stream().anyMatch(time -> Duration.between(time, now).abs().compareTo(LATE) < 0);
   }
 
-  private Optional<Changes> inChain(Catalog catalog, Entry base, long revision)
+  private Optional<Changes> inChain(Catalog catalog, Entry base, long revision, Entry newest)
       throws E2dException {
     List<Place> places = ChainFolder.list(catalog, base.id()).places();
     Optional<Place> begun =
@@ -172,6 +192,10 @@ public final class ChainTail implements Replication.Tail {
         begun.isEmpty()
             ? Optional.empty()
             : read(catalog, begun.get(), base.seal().isPresent(), Optional.empty(), revision);
+    if (found.isPresent()
+        || last.filter(chunk -> chunk.head().base().equals(base.id())).isPresent()) {
+      watch(base, newest);
+    }
     Optional<Place> later = places.stream().filter(p -> p.from() > revision + 1).findFirst();
     if (found.isEmpty() && later.isPresent()) {
       String url = catalog.store().url(catalog.names().chunk(later.get()));

@@ -58,7 +58,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
   }
 
   /** Whether authentication is disabled in the state, and was enabled later. */
-  boolean opensKeys() {
+  private boolean opensKeys() {
     // An even version has it enabled.
     return state.chain().base().origin().authVersion() % 2 == 1
         && users.filter(change -> change.version() > 0 && change.version() % 2 == 0).isPresent();

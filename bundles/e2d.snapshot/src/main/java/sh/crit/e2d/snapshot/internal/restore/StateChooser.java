@@ -45,7 +45,7 @@ final class StateChooser {
   private final Map<String, String> unusable;
   private final UnappliedChanges unapplied;
   private final OperatorChoice choice = new OperatorChoice();
-  private volatile Optional<Entry> waitedWith = Optional.empty();
+
   private volatile Optional<Offer> offered = Optional.empty();
 
   /**
@@ -135,7 +135,8 @@ final class StateChooser {
       return chosen.get();
     }
     Doubts doubts = Doubts.about(newest, catalog, listing, Optional.empty());
-    if (doubts.warning().isEmpty() || (followed && keepsChangingUsers(doubts))) {
+    // A standby with outdated users refuses clients, and is still needed for a failover.
+    if (doubts.warning().isEmpty() || (followed && doubts.suspect().isEmpty())) {
       choice.withdrawUnlessFailing(newest.id());
       return newest;
     }
@@ -146,22 +147,6 @@ final class StateChooser {
             : doubts.question().orElseThrow();
     choice.ask(offer(newest), why, true);
     throw new E2dException(ErrorCode.PRECONDITION_FAILED, OPERATION, newest.id(), why);
-  }
-
-  /**
-   * Whether a standby has waited for the next backup, and that has former users again. It would
-   * never begin otherwise, and its status tells of its users.
-   */
-  private boolean keepsChangingUsers(Doubts doubts) {
-    Entry base = doubts.state().chain().base();
-    Optional<Entry> before = waitedWith;
-    waitedWith = before.filter(base::sameTimeline).or(() -> Optional.of(base));
-    return doubts.suspect().isEmpty()
-        && !doubts.opensKeys()
-        && before
-            .filter(base::sameTimeline)
-            .filter(former -> former.origin().authVersion() < base.origin().authVersion())
-            .isPresent();
   }
 
   private Optional<Point> chosen(Catalog catalog, Listing listing, Point newest)

@@ -134,10 +134,18 @@ public final class StandbyStores implements Replication {
   }
 
   @Override
-  public boolean hasNewerUsers(String url) throws E2dException {
+  public long ownUsers() {
+    return users.version();
+  }
+
+  @Override
+  public Users users(String url) throws E2dException {
     try (Catalog catalog = followed.computeIfAbsent(url, known).open()) {
-      long own = users.version();
-      return own != 0 && UserChanges.latest(catalog) > own;
+      Optional<Entry> newest = catalog.listing().best();
+      return newest.isEmpty()
+          ? new Users(0, 0)
+          : new Users(
+              newest.get().origin().authVersion(), UserChanges.latest(catalog, newest.get()));
     }
   }
 

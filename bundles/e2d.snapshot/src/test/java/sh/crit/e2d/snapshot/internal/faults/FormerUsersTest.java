@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
 /** The newest keys can be had only with users that have been changed since. */
@@ -299,37 +299,24 @@ class FormerUsersTest {
   }
 
   @Test
-  void aStandbyWaitsForTheNextBackupOfItsPrimary() throws Exception {
+  void aStandbyLearnsOfNewUsersWithTheFirstWriteAfterThem() throws Exception {
+    Replication standby = world.node().replication();
+    long former = standby.ownUsers();
+    Replication.Tail tail = standby.tail(World.URL, standby.history(World.URL, first.id()));
+    write();
+    assertTrue(tail.after(world.etcd.revision - 1, true).isPresent());
+    assertEquals(former, tail.users());
+
+    long before = world.etcd.revision;
     world.etcd.authVersion++;
     write();
-    Backups followed = world.node().replication().backups(World.URL);
-    String why = assertThrows(E2dException.class, followed::newest).getMessage();
-    assertTrue(why.contains(FORMER) && why.contains("e2d snapshot on the primary"), why);
+    assertTrue(tail.after(before, true).isPresent());
+    assertEquals(former + 1, tail.users());
+    assertEquals(new Replication.Users(former, former + 1), standby.users(World.URL));
+    assertEquals(world.etcd.revision, standby.backups(World.URL).newest().orElseThrow().revision());
 
     backUp();
-    assertEquals(world.etcd.revision, followed.newest().orElseThrow().revision());
-  }
-
-  @Test
-  void butNotForEverIfUsersChangeAllTheTime() throws Exception {
-    Backups followed = world.node().replication().backups(World.URL);
-    world.etcd.authVersion += 2;
-    write();
-    assertThrows(E2dException.class, followed::newest);
-    assertThrows(E2dException.class, followed::newest);
-    backUp();
-    world.etcd.authVersion += 2;
-    write();
-    assertEquals(world.etcd.revision, followed.newest().orElseThrow().revision());
-  }
-
-  @Test
-  void aStandbyLearnsThatItsUsersAreNoLongerThoseOfItsPrimary() throws Exception {
-    world.etcd.authVersion++;
-    write();
-    assertFalse(world.node().replication().hasNewerUsers(World.URL));
-    world.etcd.authVersion--;
-    assertTrue(world.node().replication().hasNewerUsers(World.URL));
+    assertEquals(new Replication.Users(former + 1, former + 1), standby.users(World.URL));
   }
 
   @Test

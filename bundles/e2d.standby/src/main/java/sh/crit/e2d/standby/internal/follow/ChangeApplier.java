@@ -14,6 +14,7 @@ import sh.crit.e2d.spi.etcd.EtcdChanges;
 import sh.crit.e2d.spi.etcd.EtcdStandby;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.standby.internal.state.ClientGate;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
@@ -41,6 +42,9 @@ public final class ChangeApplier {
   /** A chunk can take minutes to apply. Between two steps the node hears its primary again. */
   private static final int STEP_REVISIONS = 2000;
 
+  /** How often the users are compared while no keys change. */
+  private static final Duration USERS = Duration.ofSeconds(2);
+
   private final StandbyParts parts;
   private final StandbySpace space;
   private final Replication.Tail tail;
@@ -55,7 +59,16 @@ public final class ChangeApplier {
   /** Changes that were read, and wait for the next step. */
   private Optional<Replication.Changes> rest = Optional.empty();
 
+  /** The version of this standby's users, which never changes; 0 until it is read. */
+  private long ownUsers;
+
+  private long comparedNanos;
+
+  /** Whether all nodes are known to refuse clients. */
+  private boolean refused;
+
   public ChangeApplier(StandbyParts parts, ClusterRole role) throws E2dException {
+    this.comparedNanos = parts.node().longAgo();
     this.parts = parts;
     this.space = new StandbySpace(parts);
     this.tail = parts.store().replication().tail(role.source(), role.history());
@@ -101,6 +114,17 @@ public final class ChangeApplier {
     }
   }
 
+  /** Whether the primary has changed its users, at the latest before the changes that were read. */
+  public boolean hasOutdatedUsers(ClusterRole role) throws E2dException {
+    if (role.users().outdated()) {
+      return true;
+    }
+    comparedNanos = parts.node().nanos();
+    long latest = parts.store().call(role.source(), tail::users);
+    ownUsers = ownUsers == 0 ? parts.store().ownUsers() : ownUsers;
+    return latest > ownUsers;
+  }
+
   /** See {@link Replication.Tail#requireComplete}. */
   public void requireComplete() throws E2dException {
     tail.requireComplete();
@@ -109,7 +133,8 @@ public final class ChangeApplier {
   /**
    * Applies the next changes, or records in the role why that ends.
    *
-   * @return the revision that they lead to; empty if there were none
+   * @return the revision that they lead to, which stays the same if the role had to change first;
+   *     empty if there were none
    */
   public OptionalLong step(State state, ClusterRole role, boolean search) throws E2dException {
     try {
@@ -135,7 +160,28 @@ public final class ChangeApplier {
     Optional<Replication.Changes> changes = rest.filter(read -> indexOf(wanted, read) >= 0);
     rest = Optional.empty();
     changes = changes.isPresent() ? changes : next(state, role, search);
+    boolean compares = changes.isPresent() || parts.node().isOver(comparedNanos, USERS);
+    if (compares && !role.users().outdated() && hasOutdatedUsers(role)) {
+      refuseClients(state, role);
+      rest = changes;
+      return OptionalLong.of(state.position().revision());
+    }
     return changes.isPresent() ? apply(state, role, changes.get()) : OptionalLong.empty();
+  }
+
+  private void refuseClients(State state, ClusterRole role) throws E2dException {
+    if (parts.set(state, role.withOutdatedUsers())) {
+      LOG.warn("this standby refuses clients, because users or roles have changed on its primary");
+      parts.node().wake();
+    }
+  }
+
+  /** Waits until no node can rely on an earlier role any more; see {@link ClientGate}. */
+  private void awaitRefusal() throws E2dException {
+    if (!refused) {
+      parts.node().pause(ClientGate.VALIDITY.toMillis());
+      refused = true;
+    }
   }
 
   /** Negative if the revision is not among them. */
@@ -146,6 +192,9 @@ public final class ChangeApplier {
 
   private OptionalLong apply(State state, ClusterRole role, Replication.Changes changes)
       throws E2dException {
+    if (role.users().outdated()) {
+      awaitRefusal();
+    }
     List<EtcdChanges.Revision> all = changes.revisions();
     int first = Math.max(0, indexOf(state.position().revision() + 1, changes));
     int end = Math.min(all.size(), first + STEP_REVISIONS);

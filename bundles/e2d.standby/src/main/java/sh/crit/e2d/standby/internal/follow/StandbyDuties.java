@@ -38,7 +38,7 @@ public final class StandbyDuties {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final Duration OVERDUE = Duration.ofMillis(500);
   private static final Duration SEARCH = Duration.ofSeconds(30);
-  private static final Duration USERS = Duration.ofMinutes(1);
+
   private static final Duration STALLED = Duration.ofSeconds(5);
 
   /** A new backup may be stored a moment before the changes that lead to it. */
@@ -54,6 +54,9 @@ public final class StandbyDuties {
 
   private static final Duration MAX_HANDOVER = Duration.ofMinutes(1);
   private static final Duration BETWEEN_RESTORES = Duration.ofMinutes(10);
+
+  public static final String USERS_CHANGED =
+      "users or roles have changed on the primary since the plan; run e2d takeover again";
 
   static final String JUMPED =
       "its primary's revision has jumped, as in a recovery, so the primary may have lost writes that this standby has";
@@ -73,7 +76,7 @@ public final class StandbyDuties {
   private long levelNanos;
   private long lookedNanos;
   private long searchedNanos;
-  private long comparedNanos;
+  private long usersNanos;
   private long restoredNanos;
   private long request;
   private long requestNanos;
@@ -135,25 +138,12 @@ public final class StandbyDuties {
       if (!more || !state.leads()) {
         catchUp.interrupted();
       }
-      compareUsers(role);
       boolean slowly = !applies || failures >= ATTEMPTS;
       return more ? Duration.ZERO : slowly ? LOOK : request != 0 ? HURRY : POLL;
     } catch (E2dException e) {
       catchUp.interrupted();
       lag.failing(e.getMessage());
       throw e;
-    }
-  }
-
-  /** Changes hold only keys, so a standby keeps the users of the backup that it began with. */
-  private void compareUsers(ClusterRole role) {
-    if (request == 0 && node.isOver(comparedNanos, USERS)) {
-      comparedNanos = node.nanos();
-      try {
-        lag.formerUsers(parts.store().hasNewerUsers(role.source()));
-      } catch (E2dException e) {
-        LOG.debug("the users of the primary are not known", e);
-      }
     }
   }
 
@@ -169,7 +159,7 @@ public final class StandbyDuties {
       applied = -1;
       lookedNanos = parts.node().longAgo();
       searchedNanos = lookedNanos;
-      comparedNanos = lookedNanos;
+      usersNanos = lookedNanos;
     }
     if (state.position().revision() != position) {
       position = state.position().revision();
@@ -231,10 +221,12 @@ public final class StandbyDuties {
     Optional<String> unfit =
         Optional.ofNullable(role.divergence()).map(ClusterRole.Divergence::what);
     unfit = unfit.isPresent() ? unfit : StandbySpace.obstacle(node.status());
-    if (unfit.isEmpty()
-        && stopped
-        && !isBehind()
-        && applier(role).divergence(state, role).isEmpty()) {
+    boolean complete = unfit.isEmpty() && stopped && !isBehind();
+    if (!role.users().accepted()
+        && (complete ? applier(role).hasOutdatedUsers(role) : role.users().outdated())) {
+      unfit = Optional.of(USERS_CHANGED);
+    }
+    if (unfit.isEmpty() && complete && applier(role).divergence(state, role).isEmpty()) {
       Succession next = record.at(Stage.SUCCEEDED, record.id(), record.successor(), cluster);
       parts.store().replace(from, next.upTo(position, true));
       promotion.begin(state, role, record.id(), Duration.ZERO);
@@ -308,8 +300,33 @@ public final class StandbyDuties {
       startOver(state, role);
     } else if (role.divergence() == null && failure.isEmpty()) {
       applier(role).dropUnusedLeases(state);
+      renewUsers(state, role);
     }
     announce(role);
+  }
+
+  /** A backup whose users are outdated too would only make a failover impossible for a while. */
+  private void renewUsers(State state, ClusterRole role) throws E2dException {
+    if (!role.refusesClients()
+        || parts.restores().isRestoring(role)
+        || state.position().revision() < role.drainsTo()
+        || !node.isOver(usersNanos, STALLED)) {
+      return;
+    }
+    try {
+      NewUsers users = new NewUsers(parts, role);
+      if (users.backup() == NewUsers.Backup.CURRENT_USERS) {
+        users.startOver(state);
+      }
+      lag.startOverObstacle("");
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.CANCELLED) {
+        throw e;
+      }
+      lag.startOverObstacle(e.getMessage());
+    } finally {
+      usersNanos = node.nanos();
+    }
   }
 
   /** A full database is no fault of the changes, and a backup would not fit it either. */

@@ -56,7 +56,7 @@ public final class StandbyLag {
   private Optional<String> blocked = Optional.empty();
   private String failure = "";
   private boolean preparing;
-  private boolean formerUsers;
+  private String startOverObstacle = "";
   private long failingNanos;
   private long begunNanos;
   private long movedNanos;
@@ -70,7 +70,7 @@ public final class StandbyLag {
   public synchronized void observe(State state, ClusterRole now, Optional<Succession> read) {
     if (clusterId != state.clusterId()) {
       clusterId = state.clusterId();
-      formerUsers = false;
+      startOverObstacle = "";
       proven = 0;
       ownRevision = 0;
       ahead.clear();
@@ -165,13 +165,9 @@ public final class StandbyLag {
     preparing = now;
   }
 
-  /** Notes whether the primary has changed its users or roles since this standby began. */
-  synchronized void formerUsers(boolean now) {
-    formerUsers = now;
-  }
-
-  public synchronized boolean hasFormerUsers() {
-    return formerUsers;
+  /** Notes what keeps this node from starting the standby over for new users; empty for nothing. */
+  synchronized void startOverObstacle(String why) {
+    startOverObstacle = why;
   }
 
   private boolean isFailing() {
@@ -213,11 +209,18 @@ public final class StandbyLag {
     return String.format(Locale.ROOT, "%s and %.1f s", count, millis() / 1e3);
   }
 
-  public synchronized StandbyView view() {
+  public synchronized StandbyView view(boolean refusesClients) {
     if (role.isEmpty()) {
       String problem = isFailing() ? "this standby is not applying changes: " + failure : "";
       return new StandbyView(
-          StandbyView.Role.STANDBY, node.follow(), 0, 0, 0, "standby, starting", problem);
+          StandbyView.Role.STANDBY,
+          node.follow(),
+          0,
+          0,
+          0,
+          "standby, starting",
+          problem,
+          refusesClients);
     }
     long millis = millis();
     String source = role.get().source();
@@ -229,10 +232,24 @@ public final class StandbyLag {
         millis / 1e3,
         "standby of %s at its revision %d, %s behind"
             .formatted(source, position.revision(), behind()),
-        problem(role.get(), Duration.ofMillis(millis)));
+        problem(role.get(), Duration.ofMillis(millis)),
+        refusesClients);
   }
 
   private String problem(ClusterRole of, Duration behind) {
+    String replication = replicationProblem(of, behind);
+    if (!of.refusesClients()) {
+      return replication;
+    }
+    String users =
+        "this standby refuses clients, because users or roles have changed on the primary; "
+            + (startOverObstacle.isEmpty()
+                ? "it reinitializes from the primary's next full backup, which e2d snapshot there takes at once"
+                : "it cannot reinitialize now: " + startOverObstacle);
+    return replication.isEmpty() ? users : users + "; also, " + replication;
+  }
+
+  private String replicationProblem(ClusterRole of, Duration behind) {
     if (of.divergence() != null) {
       return WaitingState.STANDBY.of(of.divergence().what()).line();
     }
@@ -265,10 +282,7 @@ public final class StandbyLag {
   }
 
   private String lesserProblem(ClusterRole of) {
-    if (formerUsers) {
-      return "this standby has outdated users and roles, because they have changed on"
-          + " the primary; run e2d follow to reinitialize it from the newest backup";
-    }
+
     boolean configured = node.follow().isEmpty() || node.follow().equals(of.source());
     return configured || of.supersedes() != 0
         ? ""

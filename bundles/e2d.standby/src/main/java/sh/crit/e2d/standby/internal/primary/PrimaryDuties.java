@@ -273,7 +273,8 @@ public final class PrimaryDuties {
   }
 
   private static StandbyView primary(String store, long revision, String summary, String problem) {
-    return new StandbyView(StandbyView.Role.PRIMARY, store, revision, 0, 0, summary, problem);
+    return new StandbyView(
+        StandbyView.Role.PRIMARY, store, revision, 0, 0, summary, problem, false);
   }
 
   private static StandbyView fencedView(StandbyMemory.Content known) {
@@ -295,6 +296,7 @@ public final class PrimaryDuties {
         "fenced: " + why,
         "this cluster rejects writes, because "
             + why
-            + "; e2d follow makes it a standby, and e2d takeover makes it the primary again");
+            + "; e2d follow makes it a standby, and e2d takeover makes it the primary again",
+        false);
   }
 }

@@ -2,6 +2,7 @@ package sh.crit.e2d.standby.internal.state;
 
 import com.google.gson.JsonParseException;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -26,6 +27,7 @@ import sh.crit.e2d.spi.snapshot.Replication;
  * @param drainsTo the revision up to which a takeover applies the changes, so that no {@link
  *     CatchUp} may begin before it; 0 for none
  * @param takeover null for a standby
+ * @param users how its users and roles compare with those of its primary
  */
 public record ClusterRole(
     String cluster,
@@ -37,7 +39,21 @@ public record ClusterRole(
     Divergence divergence,
     long restoring,
     long drainsTo,
-    Takeover takeover) {
+    Takeover takeover,
+    Users users) {
+
+  public ClusterRole {
+    users = Objects.requireNonNullElse(users, new Users(false, false));
+  }
+
+  /**
+   * Changes hold only keys, so a standby keeps the users of the backup that it began with.
+   *
+   * @param outdated whether the primary has changed its users since. This is written before any
+   *     later change of a key is applied, and ends only with the cluster
+   * @param accepted whether the plan of the last switchover has said so
+   */
+  public record Users(boolean outdated, boolean accepted) {}
 
   /**
    * How a standby differs from its primary.
@@ -87,6 +103,7 @@ public record ClusterRole(
         null,
         0,
         0,
+        null,
         null);
   }
 
@@ -113,13 +130,17 @@ public record ClusterRole(
     return takeover == null;
   }
 
+  public boolean refusesClients() {
+    return isStandby() && users.outdated();
+  }
+
   public boolean isPrimary() {
     return takeover != null && takeover.ownRevision() != 0;
   }
 
   public ClusterRole with(Takeover next) {
     return new ClusterRole(
-        cluster, source, history, sourceTerm, sourceSerial, supersedes, null, 0, 0, next);
+        cluster, source, history, sourceTerm, sourceSerial, supersedes, null, 0, 0, next, users);
   }
 
   public ClusterRole with(Divergence found) {
@@ -133,7 +154,27 @@ public record ClusterRole(
         found,
         restoring,
         drainsTo,
-        takeover);
+        takeover,
+        users);
+  }
+
+  public ClusterRole withOutdatedUsers() {
+    return with(new Users(true, users.accepted()));
+  }
+
+  public ClusterRole with(Users next) {
+    return new ClusterRole(
+        cluster,
+        source,
+        history,
+        sourceTerm,
+        sourceSerial,
+        supersedes,
+        divergence,
+        restoring,
+        drainsTo,
+        takeover,
+        next);
   }
 
   ClusterRole superseding(long id) {
@@ -147,7 +188,8 @@ public record ClusterRole(
         divergence,
         restoring,
         drainsTo,
-        takeover);
+        takeover,
+        users);
   }
 
   public ClusterRole restoringAt(Instant now) {
@@ -161,7 +203,8 @@ public record ClusterRole(
         divergence,
         now.toEpochMilli(),
         drainsTo,
-        takeover);
+        takeover,
+        users);
   }
 
   public ClusterRole drainingTo(long revision) {
@@ -175,6 +218,7 @@ public record ClusterRole(
         divergence,
         restoring,
         revision,
-        takeover);
+        takeover,
+        users);
   }
 }

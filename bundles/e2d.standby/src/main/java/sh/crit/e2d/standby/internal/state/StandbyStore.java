@@ -46,9 +46,22 @@ public record StandbyStore(
     return new StandbyStore(service, timer, clock, other);
   }
 
-  /** See {@link Replication#hasNewerUsers}. */
-  public boolean hasNewerUsers(String url) throws E2dException {
-    return call(url, () -> replication().hasNewerUsers(url));
+  /** See {@link Replication#users}. */
+  public Replication.Users users(String url) throws E2dException {
+    return call(url, () -> replication().users(url));
+  }
+
+  /** The version of the users in this node's member. */
+  public long ownUsers() throws E2dException {
+    long version = replication().ownUsers();
+    if (version == 0) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          "standby.users",
+          "",
+          "the users of this standby cannot be read from etcd's database");
+    }
+    return version;
   }
 
   public Replication replication() throws E2dException {

@@ -8,6 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.follow.ChangeApplier;
+import sh.crit.e2d.standby.internal.follow.StandbyDuties;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
@@ -96,12 +97,14 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 
   private Optional<String> ownFault() {
     try {
+      Optional<ClusterRole> current = ClusterRole.of(parts.state());
       Optional<String> diverged =
-          ClusterRole.of(parts.state())
-              .map(ClusterRole::divergence)
-              .map(ClusterRole.Divergence::what);
+          current.map(ClusterRole::divergence).map(ClusterRole.Divergence::what);
+      boolean users =
+          current.filter(now -> now.users().outdated() && !now.users().accepted()).isPresent();
       return StandbySpace.obstacle(parts.node().status())
-          .or(() -> diverged.map(why -> NOT_APPLIED + why));
+          .or(() -> diverged.map(why -> NOT_APPLIED + why))
+          .or(() -> Optional.of(StandbyDuties.USERS_CHANGED).filter(any -> users));
     } catch (E2dException e) {
       return Optional.of("this standby's etcd fails: " + e.getMessage());
     }

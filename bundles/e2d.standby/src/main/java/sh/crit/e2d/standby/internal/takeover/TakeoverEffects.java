@@ -7,6 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.follow.NewUsers;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Promotion;
@@ -36,9 +37,8 @@ final class TakeoverEffects {
   List<String> lines(MemberStatus own) throws E2dException {
     List<String> effects =
         new ArrayList<>(plan.isPlanned() ? plannedEffects() : unplannedEffects());
-    if (lag.hasFormerUsers()) {
-      effects.add(
-          "warning: this cluster has outdated users and roles: they have changed on the primary");
+    if (plan.outdatedUsers()) {
+      effects.addAll(users());
     }
     if (own.dbQuota() > 0 && own.dbInUse() >= own.dbQuota() / 5 * 4) {
       effects.add(
@@ -46,7 +46,7 @@ final class TakeoverEffects {
               .formatted(100 * own.dbInUse() / own.dbQuota(), StandbySpace.RAISE));
     }
     effects.add(
-        "leases without keys are not carried over, nor are changes to users and roles since this standby's initial backup");
+        "leases without keys are not carried over, nor are changes to users and roles that the primary has not stored yet");
     effects.add("etcd restarts on all nodes of this cluster at once, and then accepts writes");
     effects.add(revisions());
     if (own.index() < RAISED) {
@@ -55,6 +55,20 @@ final class TakeoverEffects {
     }
     effects.add("this cluster backs up to " + parts.node().ownStore());
     return effects;
+  }
+
+  private List<String> users() throws E2dException {
+    if (!plan.isPlanned()) {
+      return List.of(
+          "warning: this cluster has outdated users and roles, who can read all of its data again: repeat the primary's changes to them");
+    }
+    String startOver =
+        "users or roles have changed on the primary, so this standby first reinitializes once from a full backup that has them; the primary accepts writes meanwhile";
+    return List.of(
+        startOver,
+        new NewUsers(parts, role).backup() == NewUsers.Backup.NEWER_USERS
+            ? "warning: users or roles have changed again after the newest full backup, and those changes are not carried over; e2d snapshot on the primary includes them"
+            : "changes to users and roles after that backup are not carried over");
   }
 
   private String revisions() {

@@ -40,6 +40,7 @@ public final class TakeoverOrder {
   private Optional<ChangeApplier> applier = Optional.empty();
   private Heartbeat heartbeat;
   private boolean lives;
+  private boolean outdatedUsers;
 
   public TakeoverOrder(
       StandbyParts parts, StandbyLag lag, State state, ClusterRole role, boolean force) {
@@ -52,8 +53,18 @@ public final class TakeoverOrder {
   }
 
   public PreparedOrder prepare() throws E2dException {
+    TakeoverPlan plan = plan();
+    List<String> effects = new TakeoverEffects(parts, lag, plan).lines(requireWritable(node));
+    PreparedOrder.Action run =
+        plan.isPlanned() && plan.outdatedUsers()
+            ? new SwitchoverWithNewUsers(parts, lag, role)
+            : new TakeoverRun(parts, lag, plan);
+    return new PreparedOrder(plan.basis(), effects, run);
+  }
+
+  TakeoverPlan plan() throws E2dException {
     parts.restores().requireNoRestore(role);
-    MemberStatus own = requireWritable(node);
+    requireWritable(node);
     lag.observe(state, role, Optional.empty());
     examine();
     node.inactive()
@@ -67,11 +78,16 @@ public final class TakeoverOrder {
     if (!force && !doubts.isEmpty()) {
       throw StandbyParts.refused(doubts.get(0) + "; " + FORCE + " shows what would be lost");
     }
-    TakeoverPlan plan =
-        new TakeoverPlan(
-            state, role, force, record.isPresent(), applier, heartbeat, lives, List.copyOf(doubts));
-    List<String> effects = new TakeoverEffects(parts, lag, plan).lines(own);
-    return new PreparedOrder(plan.basis(), effects, new TakeoverRun(parts, lag, plan));
+    return new TakeoverPlan(
+        state,
+        role,
+        force,
+        record.isPresent(),
+        applier,
+        heartbeat,
+        lives,
+        outdatedUsers,
+        List.copyOf(doubts));
   }
 
   /** Not even force helps: the primary would be fenced, and neither cluster would take writes. */
@@ -117,6 +133,7 @@ public final class TakeoverOrder {
   }
 
   private void examine() {
+    outdatedUsers = role.users().outdated();
     Optional.ofNullable(role.divergence()).ifPresent(found -> doubts.add(found.what()));
     try {
       StandbyParts first = force && lag.watch().isBlind() ? parts.within(FAILING_STORE) : parts;
@@ -127,6 +144,7 @@ public final class TakeoverOrder {
         applier.get().divergence(state, role).ifPresent(found -> doubts.add(found.what()));
       }
       applier.get().next(state, role, true);
+      outdatedUsers = applier.get().hasOutdatedUsers(role);
     } catch (E2dException e) {
       doubts.add(e.getMessage());
       if (applier.isEmpty()) {

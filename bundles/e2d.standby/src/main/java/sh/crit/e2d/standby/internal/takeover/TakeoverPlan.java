@@ -14,6 +14,7 @@ import sh.crit.e2d.standby.internal.state.Heartbeat;
  * @param applier empty if the changes in that store cannot be read
  * @param heartbeat the last one of the primary
  * @param lives whether the primary was heard
+ * @param outdatedUsers whether the primary has changed its users since this standby began
  * @param doubts what speaks against a takeover without force
  */
 record TakeoverPlan(
@@ -24,6 +25,7 @@ record TakeoverPlan(
     Optional<ChangeApplier> applier,
     Heartbeat heartbeat,
     boolean lives,
+    boolean outdatedUsers,
     List<String> doubts) {
 
   /** Whether the primary hands over, so that no write is lost. */
@@ -34,6 +36,11 @@ record TakeoverPlan(
   /** The facts that the operator confirms. */
   String basis() {
     return String.join(
-        " ", role.cluster(), "" + isPlanned(), "" + storeAnswers, "" + doubts.size());
+        " ",
+        role.cluster(),
+        "" + isPlanned(),
+        "" + storeAnswers,
+        "" + doubts.size(),
+        "" + outdatedUsers);
   }
 }

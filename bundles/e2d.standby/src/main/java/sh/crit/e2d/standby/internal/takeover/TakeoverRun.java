@@ -1,6 +1,7 @@
 package sh.crit.e2d.standby.internal.takeover;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,14 +58,18 @@ final class TakeoverRun implements PreparedOrder.Action {
     return plan.isPlanned() ? planned() : unplanned();
   }
 
-  /** Writes the role again, because only a write shows what the other members refuse. */
+  /**
+   * Writes the role with what the plan accepts. Only a write shows what the other members refuse.
+   */
   private void proveWritable() throws E2dException {
     TakeoverOrder.requireWritable(node);
     State now = parts.state();
     Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
     try {
       if (standby.isPresent()) {
-        parts.set(now, standby.get());
+        ClusterRole.Users users = standby.get().users();
+        boolean accepted = plan.isPlanned() && plan.outdatedUsers();
+        parts.set(now, standby.get().with(new ClusterRole.Users(users.outdated(), accepted)));
       }
     } catch (E2dException e) {
       throw StandbyParts.refused("this standby's etcd rejects writes: " + e.getMessage());
@@ -198,6 +203,23 @@ final class TakeoverRun implements PreparedOrder.Action {
     LOG.warn("{}", KeyNames.hide(what));
   }
 
+  private static List<String> promoted(ClusterRole role) {
+    long last = role.takeover().revision();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "this cluster is the primary, and accepts writes"
+            + (last == 0
+                ? ""
+                : "; it has all of the old primary's data up to its revision " + last));
+    if (role.users().outdated()) {
+      lines.add(
+          "warning: it has outdated users and roles: repeat the old primary's last changes to them");
+    }
+    lines.add(
+        "point the clients at this cluster; run e2d follow on the old primary to make it a standby");
+    return lines;
+  }
+
   /** Waits until this node's etcd takes writes. */
   static List<String> outcome(StandbyParts parts) throws E2dException {
     StandbyNode node = parts.node();
@@ -207,13 +229,8 @@ final class TakeoverRun implements PreparedOrder.Action {
           State state = parts.state();
           Optional<ClusterRole> role = ClusterRole.of(state).filter(ClusterRole::isPrimary);
           if (role.isPresent() && state.fences().isEmpty()) {
-            long last = role.get().takeover().revision();
-            return List.of(
-                "this cluster is the primary, and accepts writes"
-                    + (last == 0
-                        ? ""
-                        : "; it has all of the old primary's data up to its revision " + last),
-                "point the clients at this cluster; run e2d follow on the old primary to make it a standby");
+
+            return promoted(role.get());
           }
         }
       } catch (E2dException e) {

@@ -121,7 +121,8 @@ class DiagnosisTest {
 
   @Test
   void aStandbyKeepsItsQuorumWhenOnlyE2dIsDown() {
-    cluster.standby = Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", ""));
+    cluster.standby =
+        Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", "", false));
     cluster.etcd(1, 1, 6, 10);
     cluster.lose(2);
     assertEquals(

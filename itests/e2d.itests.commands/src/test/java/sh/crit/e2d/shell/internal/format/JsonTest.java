@@ -44,7 +44,8 @@ class JsonTest {
                                 2,
                                 1.5,
                                 "standby of s3://east/etcd",
-                                ""))))
+                                "",
+                                false))))
             + "\n");
   }
 

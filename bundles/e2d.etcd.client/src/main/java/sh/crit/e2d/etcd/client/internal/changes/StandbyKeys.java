@@ -56,6 +56,9 @@ public final class StandbyKeys {
 
   public static final GetOption ALL = GetOption.builder().withRange(ByteSequence.from(END)).build();
 
+  public static final GetOption ALL_LOCALLY =
+      GetOption.builder().withRange(ByteSequence.from(END)).withSerializable(true).build();
+
   private StandbyKeys() {}
 
   /** Writes a role, and perhaps a position, if the present role has this revision. */

@@ -1,0 +1,60 @@
+package sh.crit.e2d.standby.internal.follow;
+
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+
+/** Gives a standby the users of its primary, which only full backups hold, by starting it over. */
+public record NewUsers(StandbyParts parts, ClusterRole role) {
+  private static final Logger LOG = LoggerFactory.getLogger(NewUsers.class);
+
+  /** What the primary's newest full backup would bring. */
+  public enum Backup {
+    NO_NEWER_USERS,
+    /** The users have changed again after it. */
+    NEWER_USERS,
+    CURRENT_USERS
+  }
+
+  public Backup backup() throws E2dException {
+    Replication.Users stored = parts.store().users(role.source());
+    // A backup that does not tell its version is current unless a note says otherwise.
+    if (stored.latest() != 0 && stored.backedUp() <= parts.store().ownUsers()) {
+      return Backup.NO_NEWER_USERS;
+    }
+    return stored.backedUp() < stored.latest() ? Backup.NEWER_USERS : Backup.CURRENT_USERS;
+  }
+
+  /**
+   * Begins the restore. The standby gives up its data only for a state that has all of it.
+   *
+   * @throws E2dException PRECONDITION_FAILED if that is not possible now
+   */
+  public void startOver(State state) throws E2dException {
+    long position = state.position().revision();
+    Backups.Offer offer = FollowedBackups.newest(parts, role.source());
+    Optional<String> objection = objection(position, offer);
+    if (objection.isPresent()) {
+      throw StandbyParts.refused(objection.get());
+    }
+    PreparedOrder restore = parts.node().restore(offer.id(), () -> parts.restores().reserve(state));
+    LOG.warn("this standby is reinitializing from {}, to get the primary's users", role.source());
+    restore.action().run();
+  }
+
+  private Optional<String> objection(long position, Backups.Offer offer) throws E2dException {
+    if (offer.revision() < position || !FollowedBackups.continues(parts, role, offer)) {
+      return Optional.of("the primary's newest backup lacks data that this standby has");
+    }
+    return FollowedBackups.hasJumped(parts, role, position, offer)
+        ? Optional.of(StandbyDuties.JUMPED)
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,65 @@
+package sh.crit.e2d.standby.internal.state;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * Decides whether the clients of this node get data, so that no outdated user reads a write that
+ * the primary took after changing its users. Safe for several threads.
+ *
+ * <p>The role says that the users are outdated {@link #VALIDITY} before such a write is applied. A
+ * role that was read through the quorum within that time is therefore enough. Without one, the node
+ * reads the role from its own member, which has applied it before that write.
+ */
+public final class ClientGate {
+  /** How long a reading of the role counts. Each node reads it about once a second. */
+  public static final Duration VALIDITY = Duration.ofSeconds(3);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
+
+  private final StandbyParts parts;
+  private volatile Reading last;
+
+  private record Reading(boolean admits, long begunNanos) {}
+
+  public ClientGate(StandbyParts parts) {
+    this.parts = parts;
+    this.last = new Reading(false, parts.node().longAgo());
+  }
+
+  /** Notes the role that a read through the quorum has found, which began at that time. */
+  public void note(Optional<ClusterRole> role, long begunNanos) {
+    last = new Reading(admits(role), begunNanos);
+  }
+
+  /** A standby without a role was just restored, and has not compared its users yet. */
+  private static boolean admits(Optional<ClusterRole> role) {
+    return role.filter(known -> !known.refusesClients()).isPresent();
+  }
+
+  /** Whether a client may get what etcd has sent until now. This may ask etcd. */
+  public boolean admitsClients() {
+    StandbyMemory.Content known = parts.memory().get();
+    if (!known.standby() || known.origin() != null) {
+      return !known.standby();
+    }
+    Reading reading = last;
+    if (!parts.node().isOver(reading.begunNanos(), VALIDITY)) {
+      return reading.admits();
+    }
+    try {
+      return admits(ClusterRole.of(parts.etcd().readLocally(parts.node().clientUrl())));
+    } catch (E2dException e) {
+      LOG.debug("clients are refused, because the member does not tell its role", e);
+      return false;
+    }
+  }
+
+  /** Whether this node's standby refused clients when it last read its role. Never blocks. */
+  public boolean isClosed() {
+    return parts.memory().get().origin() != null || !last.admits();
+  }
+}
