@@ -1,5 +1,6 @@
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -8,6 +9,7 @@ import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.Encrypted;
+import sh.crit.e2d.db.Expires;
 import sh.crit.e2d.db.Filter;
 import sh.crit.e2d.db.Id;
 import sh.crit.e2d.db.Increment;
@@ -29,6 +31,8 @@ public final class SharedOrders {
   record Order(
       @Id @Increment long id, @Encrypted @Unique String card, @Index String city, long price) {}
 
+  record Session(@Id long id, @Expires Instant until) {}
+
   /** A page token, and the IDs of the rows that must follow it. */
   record Bookmark(
       @Id @Increment long id, boolean old, String query, String token, List<Long> rest) {}
@@ -43,6 +47,7 @@ public final class SharedOrders {
       read(orders, range(1, before + ROWS));
       expect("repaired index entries", 0L, db.reindex(orders));
       page(orders, db.table(Bookmark.class));
+      expire(db, db.table(Session.class), before / ROWS);
     }
   }
 
@@ -73,6 +78,19 @@ public final class SharedOrders {
         expect("cache", row, cache.get(row.id()).orElseThrow());
       }
     }
+  }
+
+  /** Each run adds a session that stays, and one that must be deleted. */
+  private static void expire(E2db db, E2dbTable<Session> sessions, long earlierRuns) {
+    sessions.insert(new Session(earlierRuns, Instant.now().plusSeconds(3_600)));
+    Session brief = sessions.insert(new Session(-1, Instant.now().plusSeconds(1)));
+    try (var watch = sessions.where(Filter.eq(Session::id, brief.id())).watch()) {
+      while (sessions.get(brief.id()).isPresent()) {
+        watch.next(TIMEOUT).orElseThrow();
+      }
+    }
+    expect("sessions", earlierRuns + 1, sessions.count());
+    expect("repaired index entries", 0L, db.reindex(sessions));
   }
 
   private static void page(E2dbTable<Order> orders, E2dbTable<Bookmark> bookmarks) {
