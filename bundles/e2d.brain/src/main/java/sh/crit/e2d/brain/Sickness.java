@@ -9,14 +9,19 @@ import java.util.TreeMap;
  *
  * @param leaderSince by the current term, since when this member would lead much better than the
  *     leader
+ * @param unattendedSince by the current term, since when the leader's node has not been present
  * @param uselessSince by member ID, since when a voter has served nobody; kept by the leader's node
  */
 public record Sickness(
-    Map<Long, Long> leaderSince, Map<Long, Long> uselessSince, Probation probation) {
-  public static final Sickness NONE = new Sickness(Map.of(), Map.of(), Probation.NONE);
+    Map<Long, Long> leaderSince,
+    Map<Long, Long> unattendedSince,
+    Map<Long, Long> uselessSince,
+    Probation probation) {
+  public static final Sickness NONE = new Sickness(Map.of(), Map.of(), Map.of(), Probation.NONE);
 
   public Sickness {
     leaderSince = Collections.unmodifiableSortedMap(new TreeMap<>(leaderSince));
+    unattendedSince = Collections.unmodifiableSortedMap(new TreeMap<>(unattendedSince));
     uselessSince = Collections.unmodifiableSortedMap(new TreeMap<>(uselessSince));
   }
 

@@ -63,7 +63,9 @@ public enum Situation {
   /** The machines of all voters are gone, and this node was a learner or had been removed. */
   VOTERS_GONE(28),
   /** No cluster runs here, and the backup store names another one as its owner. */
-  STORE_OWNED(29);
+  STORE_OWNED(29),
+  /** The leader's etcd serves, but its e2d is down. */
+  UNATTENDED_LEADER(30);
 
   private final int number;
 

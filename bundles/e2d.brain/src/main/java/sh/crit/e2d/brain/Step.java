@@ -296,9 +296,9 @@ public sealed interface Step {
   }
 
   /**
-   * Have a sick leader hand over to this node's member.
+   * Have a leader that is sick, or whose e2d is down, hand over to this node's member.
    *
-   * @param term the term in which that leader was found to be sick
+   * @param term the term in which that was found
    * @param clientUrl this node's own
    */
   record TakeLeadership(Member from, long term, String clientUrl) implements Step {

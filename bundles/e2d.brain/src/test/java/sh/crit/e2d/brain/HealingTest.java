@@ -38,6 +38,36 @@ class HealingTest {
   }
 
   @Test
+  void aLeaderWithoutItsE2dIsRelievedUnlessThatOnlyRestarts() {
+    cluster.present.remove(cluster.n2);
+    assertNoStepFor(24);
+    cluster.present.add(cluster.n2);
+    assertNoStepFor(1);
+    cluster.present.remove(cluster.n2);
+    assertNoStepFor(24);
+    cluster.suspend(60);
+    assertNoStepFor(24);
+    assertStepWithin(3, TAKE);
+  }
+
+  @Test
+  void aNodeThatReachesNoOtherE2dLeavesTheLeaderAlone() {
+    cluster.present.clear();
+    assertNoStepFor(200);
+  }
+
+  @Test
+  void aLeaderStaysWhileAnotherNodeReachesItsE2d() {
+    cluster.present.remove(cluster.n2);
+    cluster.n1.link(cluster.n2, 1, 0, Vitals.Port.GOSSIP);
+    cluster.n3.link(cluster.n2, 1, 0);
+    assertNoStepFor(200);
+    cluster.n3.links.clear();
+    cluster.n3.link(cluster.n2, 1, 0, Vitals.Port.GOSSIP);
+    assertStepWithin(1, TAKE);
+  }
+
+  @Test
   void theLeaderStaysWhenAllAreSlow() {
     cluster.n2.disk = SLOW;
     cluster.n1.disk = new Vitals.Disk(120, 0, "");

@@ -106,7 +106,8 @@ class BrokenHealerSimTest {
     DecisionMaker forgetful =
         (spec, seen, memory, now) -> {
           Sickness forgiven =
-              new Sickness(memory.sickness().leaderSince(), Map.of(), Sickness.Probation.NONE);
+              new Sickness(
+                  memory.sickness().leaderSince(), Map.of(), Map.of(), Sickness.Probation.NONE);
           return Brain.decide(spec, seen, memory.withSickness(forgiven), now);
         };
     assertDetected(

@@ -25,8 +25,9 @@ import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 
 /**
- * The actions on members that are alive but sick (situations 23 to 26). An action that cannot be
- * taken yet only adds a line to the usual decision, so that it never holds up the other rules.
+ * The actions on members that are alive but sick (situations 23 to 26, and 30). An action that
+ * cannot be taken yet only adds a line to the usual decision, so that it never holds up the other
+ * rules.
  */
 public final class Healing {
   /** In these situations nobody can be sure which member is which. */
@@ -61,6 +62,7 @@ public final class Healing {
         .withSickness(
             new Sickness(
                 slept ? Map.of() : SickLeader.since(context, before.leaderSince()),
+                slept ? Map.of() : UnattendedLeader.since(context, before.unattendedSince()),
                 slept ? Map.of() : UselessMember.since(context, before.uselessSince()),
                 SickLeader.probation(context, before.probation())));
   }
@@ -73,6 +75,7 @@ public final class Healing {
       context.cluster().flatMap(c -> DifferingMember.treat(context, c)).ifPresent(treatments::add);
       if (usual.step().isEmpty()) {
         SickLeader.treat(context).ifPresent(treatments::add);
+        UnattendedLeader.treat(context).ifPresent(treatments::add);
         context.cluster().flatMap(c -> UselessMember.treat(context, c)).ifPresent(treatments::add);
       }
     }

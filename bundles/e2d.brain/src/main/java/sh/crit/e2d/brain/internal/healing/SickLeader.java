@@ -34,7 +34,7 @@ final class SickLeader {
   private static final long LINK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /** How long a successor waits for each one before it, which may be on probation. */
-  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+  static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A leader drops writes during each attempt, also during one that fails. */
   private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -146,6 +146,12 @@ final class SickLeader {
         .isPresent();
   }
 
+  static boolean hasJustTriedToLead(RuleContext context) {
+    long term = context.data().term();
+    return hasTried(
+        context, s -> s instanceof Step.TakeLeadership t && t.term() == term, RETRY_NANOS);
+  }
+
   private static String obstacle(RuleContext context, MeasuredNode leader, long dueNanos) {
     Checkup checkup = context.checkup();
     long now = context.nowNanos();
@@ -160,9 +166,7 @@ final class SickLeader {
     if (now < context.memory().sickness().probation().untilNanos()) {
       return "this member to stay healthy for longer";
     }
-    long term = context.data().term();
-    if (hasTried(
-        context, s -> s instanceof Step.TakeLeadership t && t.term() == term, RETRY_NANOS)) {
+    if (hasJustTriedToLead(context)) {
       return "a minute to pass since the last attempt";
     }
     return now < dueNanos ? "a few more seconds, in case " + leader.name() + " recovers" : "";
