@@ -62,6 +62,9 @@ public interface Snapshots {
         ErrorCode.FAILED, "snapshot.remains", "", "this service cannot back up a stopped member");
   }
 
+  /** Whether backups are taken automatically, and not only on request. Never blocks. */
+  boolean isScheduled();
+
   /** Which companion makes the backups and records the changes. Never blocks. */
   default CompanionView recorder() {
     return CompanionView.NO_RECORDER;

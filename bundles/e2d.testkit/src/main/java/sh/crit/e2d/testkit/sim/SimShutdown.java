@@ -22,8 +22,9 @@ record SimShutdown(EtcdHost host, Engine engine, EngineParts parts) {
   }
 
   private Void stop(boolean machineGoes) throws E2dException {
+    boolean ran = host.server().isPresent();
     host.kill(EtcdExit.Reason.STOPPED);
-    if (machineGoes && !isQuorumLeft()) {
+    if ((machineGoes || ran) && !isQuorumLeft()) {
       parts.preChangeBackup().storeRemains();
     }
     return null;

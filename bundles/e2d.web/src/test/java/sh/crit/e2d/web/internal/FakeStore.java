@@ -50,6 +50,11 @@ public final class FakeStore implements Snapshots {
   }
 
   @Override
+  public boolean isScheduled() {
+    return true;
+  }
+
+  @Override
   public State state() {
     return state;
   }

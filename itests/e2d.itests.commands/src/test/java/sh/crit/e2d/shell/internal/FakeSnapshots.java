@@ -103,6 +103,11 @@ public final class FakeSnapshots implements Snapshots {
   public volatile E2dException refusal;
 
   @Override
+  public boolean isScheduled() {
+    return true;
+  }
+
+  @Override
   public State state() {
     return state;
   }

@@ -71,6 +71,7 @@ public final class ApplianceService implements ClusterManager {
   private final SpaceMaintenance space;
   private final MemberReport members;
   private final Stragglers stragglers = new Stragglers();
+  private final NodeShutdown shutdown = new NodeShutdown();
   private final Supplier<DiscoveryView> discovery;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final Supplier<Optional<StandbyView>> standby;
@@ -361,9 +362,15 @@ public final class ApplianceService implements ClusterManager {
     }
     orders.beforeStop();
     parts.process().stop(machineGoes ? LAST_STOP_TIMEOUT : STOP_TIMEOUT);
-    if (machineGoes) {
-      NodeShutdown.storeRemains(parts, engine.snapshot().orElseThrow());
+    if (machineGoes || mayHaveUnsavedWrites()) {
+      engine.snapshot().ifPresent(last -> shutdown.storeLastWrites(parts, last));
     }
     end.run();
+  }
+
+  /** A node that has only waited took no writes, and its data may be outdated. */
+  private boolean mayHaveUnsavedWrites() {
+    return parts.process().state().lastExit().isPresent()
+        && snapshots.get().filter(Snapshots::isScheduled).isPresent();
   }
 }

@@ -2,18 +2,20 @@ package sh.crit.e2d.core.internal.service;
 
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 
-/** What a node does around the stop of its etcd if its machine is being terminated. */
+/** What a node does before and after the stop of its etcd. */
 final class NodeShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
@@ -22,7 +24,10 @@ final class NodeShutdown {
 
   private static final Duration READ_DEADLINE = Duration.ofSeconds(2);
 
-  private NodeShutdown() {}
+  /** A store that hangs must not keep the node from stopping. */
+  private static final Duration STORING = Duration.ofSeconds(40);
+
+  private boolean stored;
 
   /** Leaves the cluster if the machine goes, and returns whether it does. */
   static boolean depart(Engine engine) {
@@ -37,10 +42,39 @@ final class NodeShutdown {
   }
 
   /**
+   * Stores the last writes of the stopped member. A stop may be requested twice, by a command and
+   * by a signal, so a second call only waits for the first.
+   */
+  synchronized void storeLastWrites(EngineParts parts, EngineState last) {
+    if (stored) {
+      return;
+    }
+    stored = true;
+    FutureTask<Void> task =
+        new FutureTask<>(
+            () -> {
+              storeRemains(parts, last);
+              return null;
+            });
+    DaemonThreads.start("e2d-last-writes", task);
+    try {
+      task.get(STORING.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      LOG.warn("the last writes may not be backed up: {}", e.getCause().getMessage());
+    } catch (TimeoutException e) {
+      LOG.warn("the last writes were not backed up within {} s", STORING.toSeconds());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      task.cancel(true);
+    }
+  }
+
+  /**
    * Stores what the stopped member has, unless the others still have a quorum. The one that answers
    * then has all of it, and will do the same.
    */
-  static void storeRemains(EngineParts parts, EngineState last) throws E2dException {
+  private static void storeRemains(EngineParts parts, EngineState last) throws E2dException {
     if (!parts.preChangeBackup().configured()
         || last.seen().etcd().data().value().filter(DataDescriptor::isAbsent).isPresent()) {
       return;

@@ -118,6 +118,11 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
+  public boolean isScheduled() {
+    return status.isScheduled();
+  }
+
+  @Override
   public void storeRemains() throws E2dException {
     runner.storeRemains();
   }

@@ -109,6 +109,10 @@ public final class BackupStatus {
     problems.put(topic, problem);
   }
 
+  public boolean isScheduled() {
+    return !interval.isZero();
+  }
+
   public synchronized boolean has(Topic topic) {
     return !problem(topic).isEmpty();
   }
