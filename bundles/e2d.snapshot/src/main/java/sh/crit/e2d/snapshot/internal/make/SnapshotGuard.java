@@ -16,6 +16,7 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.notice.Loop;
 
@@ -25,9 +26,10 @@ import sh.crit.e2d.spi.notice.Loop;
  *
  * <p>When the member has waited for the store for a moment, the rest is spooled to a file. Without
  * room for that, the backup goes on at the pace of the store for as long as it does no harm,
- * because a cluster with a small disk and a slow line needs backups too.
+ * because a cluster with a small disk and a slow line needs backups too. Spooled or not, a snapshot
+ * is aborted when the database has grown during it by half of the space that the quota had left.
  */
-final class SnapshotGuard {
+public final class SnapshotGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotGuard.class);
 
   /**
@@ -51,8 +53,14 @@ final class SnapshotGuard {
 
   private static final long MIN_GROWTH = 64 << 20;
 
+  /** A snapshot is the database, followed by its SHA-256. */
+  private static final int HASH_BYTES = 32;
+
+  /** The subject of the error if a snapshot was aborted because of the quota. */
+  private static final String QUOTA = "quota-backend-bytes";
+
   private final SpooledSnapshot snapshot;
-  private final Failures.Attempt<Long> inUse;
+  private final Failures.Attempt<MemberStatus> status;
   private final Room room;
 
   private Duration open = Duration.ZERO;
@@ -70,11 +78,11 @@ final class SnapshotGuard {
   record Room(Path directory, LongSupplier spare, long forStore) {}
 
   /**
-   * @param inUse asks the member how many bytes of its database are not free
+   * @param status asks the member that sends the snapshot
    */
-  SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<Long> inUse, Room room) {
+  SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<MemberStatus> status, Room room) {
     this.snapshot = snapshot;
-    this.inUse = inUse;
+    this.status = status;
     this.room = room;
   }
 
@@ -95,7 +103,7 @@ final class SnapshotGuard {
     SnapshotGuard guard =
         new SnapshotGuard(
             snapshot,
-            () -> member.cluster().status(endpoint, SUSPECT).dbInUse(),
+            () -> member.cluster().status(endpoint, SUSPECT),
             new Room(
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
@@ -151,7 +159,7 @@ final class SnapshotGuard {
     if (waits && waited.equals(STALL) && outstanding > 0 && !snapshot.isSpooled()) {
       LOG.warn("etcd is waiting for the slow store{}", remedy());
     }
-    if (outstanding > 0 && open.compareTo(GRACE) >= 0) {
+    if (outstanding > 0) {
       harm().filter(any -> snapshot.outstanding() > 0).ifPresent(this::giveWay);
     }
     return snapshot.outstanding() > 0;
@@ -165,7 +173,14 @@ final class SnapshotGuard {
               : "the store has accepted no data for " + STALL.toSeconds() + " s" + remedy());
     }
     try {
-      long now = inUse.run();
+      MemberStatus member = status.run();
+      if (fillsQuota(member) && snapshot.outstanding() > 0) {
+        giveWay(
+            QUOTA,
+            "its database has grown by half of the space that its quota had left;"
+                + " raise quota-backend-bytes if this recurs");
+      }
+      long now = member.dbInUse();
       leastInUse = Math.min(leastInUse, now);
       boolean bloats =
           !snapshot.isSpooled()
@@ -177,11 +192,26 @@ final class SnapshotGuard {
     } catch (E2dException e) {
       // A refusal shows that the member is at work. On a busy machine, the time may have
       // gone into this node's own TLS handshake.
-      return e.code() == ErrorCode.UNREACHABLE && !snapshot.memberAnswers(BLOCKED)
+      boolean suspect = e.code() == ErrorCode.UNREACHABLE && open.compareTo(GRACE) >= 0;
+      return suspect && !snapshot.memberAnswers(BLOCKED)
           ? Optional.of(
               "etcd does not answer, as when a defragmentation waits for the backup; try again afterwards")
           : Optional.empty();
     }
+  }
+
+  /** Under NOSPACE the database takes no more keys, and the backup may precede its repair. */
+  private boolean fillsQuota(MemberStatus member) {
+    long before = snapshot.bytes().orElseThrow() - HASH_BYTES;
+    long left = member.dbQuota() - before;
+    return left > 0
+        && 2 * (member.dbSize() - before) >= left
+        && member.problems().stream().noneMatch(problem -> problem.contains("NOSPACE"));
+  }
+
+  /** Whether a backup has failed because it would have filled etcd's quota. */
+  public static boolean isAboutQuota(E2dException failure) {
+    return failure.subject().equals(QUOTA);
   }
 
   private String remedy() {
@@ -189,10 +219,14 @@ final class SnapshotGuard {
         .formatted(HumanText.size(outstanding + room.forStore()), room.directory());
   }
 
-  /** The backup's own thread may hang in the store, and tells of it only later. */
   private void giveWay(String harm) {
+    giveWay("etcd", harm);
+  }
+
+  /** The backup's own thread may hang in the store, and tells of it only later. */
+  private void giveWay(String subject, String harm) {
     String reason = "the backup was aborted to protect etcd, because " + harm;
-    snapshot.abort(reason);
+    snapshot.abort(subject, reason);
     LOG.warn("{}", reason);
   }
 }

@@ -159,10 +159,14 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     }
   }
 
+  private void abort(String reason) {
+    abort("etcd", reason);
+  }
+
   /** Releases the member, and lets the reader fail with this reason. */
-  void abort(String reason) {
+  void abort(String subject, String reason) {
     failure.compareAndSet(
-        null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", "etcd", reason));
+        null, new E2dException(ErrorCode.UNREACHABLE, "snapshot.make", subject, reason));
     close();
   }
 

@@ -14,6 +14,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.make.BackupMaker;
 import sh.crit.e2d.snapshot.internal.make.RemainsKeeper;
+import sh.crit.e2d.snapshot.internal.make.SnapshotGuard;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.retention.DiskRounds;
 import sh.crit.e2d.snapshot.internal.retention.Pruner;
@@ -118,6 +119,10 @@ public final class BackupRunner {
       try {
         return maker.make(catalog, listing, cause, progress);
       } catch (E2dException e) {
+        if (SnapshotGuard.isAboutQuota(e)) {
+          // The next attempt may succeed before an alert has fired.
+          status.happened(e.getMessage());
+        }
         if (Failures.isReserved(e) && disk.shorten(catalog)) {
           progress.accept("deleting old backups to free space for etcd, then retrying");
           continue;

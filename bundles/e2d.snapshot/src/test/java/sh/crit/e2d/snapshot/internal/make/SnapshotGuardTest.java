@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +22,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /** A member is released from its snapshot whatever the store does. */
@@ -34,6 +38,9 @@ class SnapshotGuardTest {
   private final Sender member = new Sender();
   private final SpooledSnapshot snapshot = new SpooledSnapshot(member);
   private Failures.Attempt<Long> inUse = () -> 0L;
+  private long growth;
+  private long quotaLeft = 1000;
+  private List<String> alarms = List.of();
   private long spare = 2L * database.length;
   private boolean maySpool = true;
   private SnapshotGuard guard;
@@ -84,9 +91,27 @@ class SnapshotGuardTest {
     spool = dir.resolve("spool");
     guard =
         new SnapshotGuard(
-            snapshot,
-            () -> inUse.run(),
-            new SnapshotGuard.Room(spool, () -> spare, database.length));
+            snapshot, this::status, new SnapshotGuard.Room(spool, () -> spare, database.length));
+  }
+
+  private MemberStatus status() throws E2dException {
+    long size = database.length - 32L;
+    return new MemberStatus(
+        1,
+        1,
+        1,
+        1,
+        1,
+        1,
+        size + growth,
+        false,
+        "3.6.0",
+        alarms,
+        "",
+        "",
+        inUse.run(),
+        size + quotaLeft,
+        1);
   }
 
   @AfterEach
@@ -190,6 +215,40 @@ class SnapshotGuardTest {
     inUse = () -> 1000L * stored.size();
     pass(20, 1000);
     assertFails("database grows");
+  }
+
+  @Test
+  void evenAFastBackupGivesWayWhenHalfOfTheFreeQuotaIsUsed() throws IOException {
+    growth = 499;
+    assertTrue(guard.look());
+    growth = 500;
+    assertFalse(guard.look());
+    assertFails("quota");
+    assertTrue(
+        SnapshotGuard.isAboutQuota(
+            assertThrows(UnusableObjectException.class, snapshot.stream()::readAllBytes).error()));
+  }
+
+  @Test
+  void aSpooledBackupGivesWayToTheQuotaToo() {
+    member.meanwhile =
+        () -> {
+          growth = 500;
+          guard.look();
+        };
+    snapshot.spool(spool, () -> spare);
+    assertFails("quota");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, ''", "0, 0, ''", "0, -9, ''", "900, 1000, alarm:NOSPACE", "900, -8999969, ''"})
+  void theQuotaStopsNoBackupWithoutGrowthOrUnderNospace(long grown, long left, String alarm)
+      throws IOException {
+    growth = grown;
+    quotaLeft = left;
+    alarms = List.of(alarm);
+    pass(5, 1000);
+    assertArrives();
   }
 
   @Test
