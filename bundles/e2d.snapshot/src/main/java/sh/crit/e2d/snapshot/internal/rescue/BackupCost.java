@@ -10,7 +10,7 @@ import sh.crit.e2d.spi.storage.StoreDiagnostics.Billing;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
- * Estimates the storage that deleted and replaced full backups are still billed for.
+ * Estimates what full backups upload, and the storage that deleted ones are still billed for.
  *
  * @param auto whether the amount of changes decides how often a backup is made
  * @param perDay the number of full backups
@@ -24,6 +24,12 @@ record BackupCost(boolean auto, double perDay, long bytes) {
   /** A store is usually checked while the database is still empty, so this warns at any size. */
   private static final long EXPENSIVE_COPIES = 1000;
 
+  /** At the default interval, a backup of 36 MiB reaches this. */
+  private static final double MUCH_PER_DAY = 10L << 30;
+
+  /** With {@code auto}, a busy cluster also takes several full backups a day. */
+  private static final double MANY_PER_DAY = 12;
+
   static BackupCost of(boolean auto, Duration interval, List<StoredObject> backups, Instant now) {
     long bytes =
         backups.stream()
@@ -36,6 +42,18 @@ record BackupCost(boolean auto, double perDay, long bytes) {
     }
     return new BackupCost(
         false, interval.isZero() ? 0 : (double) DAY.toMillis() / interval.toMillis(), bytes);
+  }
+
+  /** Suggests {@code auto} if it would upload much less than the fixed interval. */
+  void checkUploads(CheckFindings findings) {
+    if (!auto && perDay >= MANY_PER_DAY && perDay * bytes >= MUCH_PER_DAY) {
+      findings.add(
+          "uploads",
+          Result.WARNING,
+          "full backups of %s upload up to %s a day"
+              .formatted(HumanText.size(bytes), HumanText.size((long) (perDay * bytes))),
+          "set snapshot.interval to auto, unless a script needs a recent object at snapshot.file");
+    }
   }
 
   /**
@@ -59,7 +77,7 @@ record BackupCost(boolean auto, double perDay, long bytes) {
                   HumanText.count(copies, "deleted backup"),
                   size),
           auto
-              ? "shorten that time, or set a long snapshot.interval with snapshot.deltaInterval"
+              ? "shorten that time, or set snapshot.interval to a long duration"
               : "set snapshot.interval to auto");
     }
   }

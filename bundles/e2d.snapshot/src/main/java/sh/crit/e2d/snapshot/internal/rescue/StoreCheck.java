@@ -17,6 +17,7 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.spi.storage.OldVersions;
@@ -74,12 +75,18 @@ public record StoreCheck(
           store.list(names.folder()).stream()
               .filter(o -> names.idOfObject(o.name()).isPresent())
               .toList();
+      BackupCost cost =
+          BackupCost.of(settings.auto(), settings.interval(), backups, clock.instant());
       // A write would mark a directory as used, and root's files would shut the service out.
       if (settings.isFolder()) {
         findings.pass(STORE, settings.url() + " can be read; " + LACKING);
       } else {
         probe(node, store, findings);
-        reviewBucket(store, backups, findings);
+        reviewBucket(store, cost, findings);
+      }
+      // The Go version of e2d restores only full backups, so its format needs frequent ones.
+      if (settings.form().family() != BackupFormat.Family.E2D) {
+        cost.checkUploads(findings);
       }
     }
     return findings.all();
@@ -112,8 +119,7 @@ public record StoreCheck(
   }
 
   /** Backups work without access to the bucket's settings, so an error here is no failure. */
-  private void reviewBucket(Store store, List<StoredObject> backups, CheckFindings findings) {
-    BackupCost cost = BackupCost.of(settings.auto(), settings.interval(), backups, clock.instant());
+  private void reviewBucket(Store store, BackupCost cost, CheckFindings findings) {
     Optional<StoreDiagnostics> diagnostics = store.diagnostics();
     try {
       if (diagnostics.isPresent()) {

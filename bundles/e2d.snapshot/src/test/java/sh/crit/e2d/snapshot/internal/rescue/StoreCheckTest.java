@@ -88,6 +88,21 @@ class StoreCheckTest {
     assertFinds("paging", Result.UNCHECKED, "yet");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "false, 5, 1024, 288.0 GiB a day",
+    "false, 5, 20, []",
+    "false, 720, 8192, []",
+    "false, 0, 1024, []",
+    "true, 5, 1024, []"
+  })
+  void suggestsAutoWhereItSavesMuch(boolean auto, int minutes, long mebibytes, String words) {
+    List<StoredObject> backups = List.of(new StoredObject("b", mebibytes << 20, Instant.EPOCH, ""));
+    CheckFindings findings = new CheckFindings("n1");
+    BackupCost.of(auto, Duration.ofMinutes(minutes), backups, Instant.EPOCH).checkUploads(findings);
+    assertTrue(findings.all().toString().contains(words), findings.all()::toString);
+  }
+
   @Test
   void warnsOfTheDefaultIntervalBeforeTheFirstBackup() {
     assertFinds("cost", Result.WARNING, "30 days of old versions");
