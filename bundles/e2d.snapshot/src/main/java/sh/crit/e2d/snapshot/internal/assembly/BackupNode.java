@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.service.Notice;
@@ -11,6 +12,7 @@ import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.HistoryReader;
 import sh.crit.e2d.snapshot.internal.owner.FirstListing;
+import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
 import sh.crit.e2d.snapshot.internal.restore.BackupOffers;
 import sh.crit.e2d.snapshot.internal.restore.RestoreTester;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
@@ -82,6 +84,11 @@ public final class BackupNode implements CodedWarnings {
   public void unbind(DataComparison gone) {
     gone.removeListener(writing.repair);
     writing.comparison.compareAndSet(gone, null);
+  }
+
+  /** See {@link RecordingCheck#excuseOthersWhile}. */
+  public void excuseOthersWhile(BooleanSupplier upgrading) {
+    writing.check.ifPresent(check -> check.excuseOthersWhile(upgrading));
   }
 
   public SnapshotService service() {

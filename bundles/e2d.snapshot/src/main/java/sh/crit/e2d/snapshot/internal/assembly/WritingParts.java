@@ -34,6 +34,7 @@ import sh.crit.e2d.snapshot.internal.service.BackupRepair;
 import sh.crit.e2d.snapshot.internal.service.BackupRunner;
 import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
 import sh.crit.e2d.snapshot.internal.service.StoreSurvey;
+import sh.crit.e2d.snapshot.internal.service.UsersCheck;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
@@ -192,7 +193,8 @@ final class WritingParts {
       disk.start(runner::shorten, () -> queue.request(BackupCause.SPACE_FREED));
     }
     if (!settings.interval().isZero()) {
-      scheduler.start(schedule, known.status());
+      UsersCheck users = new UsersCheck(settings, known::open, member, queue, timing);
+      scheduler.start(schedule, known.status(), users);
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);
       if (recorder.isPresent() && !settings.keepChanges().isZero()) {

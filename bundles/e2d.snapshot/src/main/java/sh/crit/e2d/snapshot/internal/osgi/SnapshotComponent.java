@@ -97,6 +97,7 @@ public final class SnapshotComponent {
             timing,
             new SecureRandom());
     node.traffic().include(() -> peers.ask(sightings(), status()));
+    node.excuseOthersWhile(this::isUpgrading);
     node.start();
   }
 
@@ -201,6 +202,13 @@ public final class SnapshotComponent {
         .filter(
             status -> status.state() == NodeStatus.RUNNING || status.state() == NodeStatus.DEGRADED)
         .filter(status -> !status.node().isEmpty() && status.leader().equals(status.node()))
+        .isPresent();
+  }
+
+  private boolean isUpgrading() {
+    return peers
+        .questions()
+        .filter(questions -> VersionOnePeers.anyRecordsNothing(questions, sightings()))
         .isPresent();
   }
 

@@ -31,6 +31,10 @@ final class TrafficQuestions {
     Optional.ofNullable(served.remove(questions)).ifPresent(Gossip.Subscription::close);
   }
 
+  Optional<Questions> questions() {
+    return served.keySet().stream().findAny();
+  }
+
   /** Returns the answers by the names of the nodes; an empty one for a member that gives none. */
   Map<String, String> ask(List<PeerSighting> sightings, Optional<StatusView> status) {
     // The members of a companion's cluster have no nodes to ask.
@@ -39,7 +43,7 @@ final class TrafficQuestions {
     Map<String, String> answers = new HashMap<>();
     members.forEach(member -> answers.put(member.name(), ""));
     Map<String, CompletableFuture<Questions.Reply>> replies = new HashMap<>();
-    Optional<Questions> questions = served.keySet().stream().findAny();
+    Optional<Questions> questions = questions();
     for (PeerSighting peer : sightings) {
       if (questions.isPresent() && System.nanoTime() - peer.heardNanos() < PRESENCE) {
         replies.put(peer.info().name(), questions.get().ask(peer.info(), TOPIC, "", TIMEOUT));

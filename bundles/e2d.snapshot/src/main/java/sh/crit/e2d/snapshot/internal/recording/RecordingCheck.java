@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -80,6 +81,7 @@ public final class RecordingCheck implements AutoCloseable {
   private final StoreWatchdog questions;
   private final AtomicBoolean asking = new AtomicBoolean();
   private final Loop loop = new Loop(NAME, Loop.LASTING, LOG::error);
+  private volatile BooleanSupplier upgrading = () -> false;
   private long cluster;
   private long seen;
 
@@ -136,6 +138,11 @@ public final class RecordingCheck implements AutoCloseable {
     this.request = request;
     this.timing = timing;
     this.questions = new StoreWatchdog(known, timing);
+  }
+
+  /** Sets how to find out whether a node of version 1, which may lead, records no changes. */
+  public void excuseOthersWhile(BooleanSupplier upgrading) {
+    this.upgrading = upgrading;
   }
 
   public void start() {
@@ -198,7 +205,7 @@ public final class RecordingCheck implements AutoCloseable {
         return;
       }
       StoredReach reach = StoredReach.of(catalog, listing, chunks, now.clusterId(), due.revision());
-      if (duty.leads(now) || getsChanges(reach, due) || isShared(listing, now)) {
+      if (duty.leads(now) || expectsChanges(listing, now, reach, due)) {
         found(now, due, reach);
       } else {
         excuse();
@@ -207,6 +214,13 @@ public final class RecordingCheck implements AutoCloseable {
       LOG.debug("the store does not tell whether changes are stored", e);
       unanswered();
     }
+  }
+
+  /** Whether a follower can expect the changes of the leader's node in its own store. */
+  private boolean expectsChanges(Listing listing, MemberStatus now, StoredReach reach, Awaited due)
+      throws E2dException {
+    return (getsChanges(reach, due) || isShared(listing, now))
+        && (reach.revision() >= due.revision() || !upgrading.getAsBoolean());
   }
 
   /** With {@code auto}, a new leader's node may show itself in a folder by its changes alone. */

@@ -38,7 +38,6 @@ public final class BackupScheduler {
   private final BackupDuty duty;
   private final Optional<Recorder> recorder;
   private final Timing timing;
-  private final AtomicLong authVersion = new AtomicLong();
   private final AtomicLong cluster = new AtomicLong();
   private final AtomicBoolean reporting = new AtomicBoolean();
 
@@ -59,17 +58,15 @@ public final class BackupScheduler {
     this.timing = timing;
   }
 
-  public void start(Function<Job, Schedule> scheduler, BackupStatus status) {
+  public void start(Function<Job, Schedule> scheduler, BackupStatus status, UsersCheck users) {
     BooleanSupplier leads = recorder.isPresent() ? this::leads : this::noticingRestore;
     queue.wakes(
         scheduler.apply(
             new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::turn, status::next)));
-    if (settings.auto()) {
-      String name = "check of users and roles";
-      var unused =
-          scheduler.apply(
-              new Job(name, AUTH_CHECK, BEFORE_FIRST, this::leads, this::checkAuth, time -> {}));
-    }
+    String name = "check of users and roles";
+    var unused =
+        scheduler.apply(
+            new Job(name, AUTH_CHECK, BEFORE_FIRST, this::leads, users::run, time -> {}));
   }
 
   boolean leads() {
@@ -140,13 +137,5 @@ public final class BackupScheduler {
       LOG.debug("the member does not tell its cluster", e);
     }
     return true;
-  }
-
-  /** This only brings the next turn forward, which compares the member with the last backup. */
-  private void checkAuth() {
-    long now = member.authVersion(settings.database());
-    if (now != 0 && authVersion.getAndSet(now) != now) {
-      queue.request(BackupCause.USERS_CHANGED);
-    }
   }
 }

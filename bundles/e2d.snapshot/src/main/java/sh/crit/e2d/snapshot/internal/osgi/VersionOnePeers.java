@@ -1,0 +1,29 @@
+package sh.crit.e2d.snapshot.internal.osgi;
+
+import java.time.Duration;
+import java.util.List;
+import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.spi.gossip.Questions;
+
+/**
+ * Asks the nodes that still run version 1 whether they take incremental backups. By default they do
+ * not, and an upgraded node must not report that as a failure during the upgrade.
+ */
+final class VersionOnePeers {
+  /** Only version 1 answers this topic. */
+  private static final String TOPIC = "settings";
+
+  private static final String DISABLED = "snapshot.deltaInterval=0";
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final long PRESENCE = Duration.ofSeconds(10).toNanos();
+
+  private VersionOnePeers() {}
+
+  static boolean anyRecordsNothing(Questions questions, List<PeerSighting> sightings) {
+    return sightings.stream()
+        .filter(peer -> System.nanoTime() - peer.heardNanos() < PRESENCE)
+        .map(peer -> questions.ask(peer.info(), TOPIC, "", TIMEOUT).join())
+        .filter(reply -> reply.outcome() == Questions.Outcome.ANSWERED)
+        .anyMatch(reply -> reply.text().lines().anyMatch(DISABLED::equals));
+  }
+}
