@@ -65,7 +65,7 @@ backup:
   url: ""
   # Another cluster's backup.url, used read-only. A new cluster starts as a copy of that cluster.
   restoreFrom: ""
-  # "auto" takes continuous incremental backups for point-in-time recovery. A duration such as 30m takes only full backups.
+  # The interval of full backups, such as 30m. "auto" takes them as needed. Incremental backups are taken in between.
   interval: auto
   # The encryption key is derived from the CA key, so keep a copy of the CA outside Kubernetes.
   encryption: false

@@ -45,7 +45,7 @@ class PatroniIT {
             dir.resolve("etcd"),
             "127.0.0.1",
             Ports.free(List.of("127.0.0.1")),
-            "snapshot: {file: \"%s\", interval: 1h}%n"
+            "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 0}%n"
                 .formatted(store.resolve("etcd.snapshot").toUri()));
     etcd.run();
     etcd.awaitServing(1);
