@@ -193,7 +193,8 @@ final class WritingParts {
       disk.start(runner::shorten, () -> queue.request(BackupCause.SPACE_FREED));
     }
     if (!settings.interval().isZero()) {
-      UsersCheck users = new UsersCheck(settings, known::open, member, queue, timing);
+      UsersCheck users =
+          new UsersCheck(settings, known::open, member, store.parts.restore(), duty, queue, timing);
       scheduler.start(schedule, known.status(), users);
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);

@@ -66,7 +66,7 @@ public final class BackupScheduler {
     String name = "check of users and roles";
     var unused =
         scheduler.apply(
-            new Job(name, AUTH_CHECK, BEFORE_FIRST, this::leads, users::run, time -> {}));
+            new Job(name, AUTH_CHECK, BEFORE_FIRST, users::applies, users::run, time -> {}));
   }
 
   boolean leads() {

@@ -12,14 +12,20 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.UsersNote;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.spi.etcd.MemberRemains;
 
 /**
- * Brings the next full backup forward when users or roles have changed, because only full backups
- * contain them. With a fixed interval, it does so at most once per interval, and notes each change
- * in the store, so that a restore before the next backup asks the operator. One call at a time.
+ * Acts on a change of users or roles, which only full backups contain. It notes the change in the
+ * store, so that a restore before the next full backup asks the operator, and brings that backup
+ * forward: with a fixed interval, at most once per interval.
+ *
+ * <p>The leader's node does this. If the change has locked e2d out of etcd, no node knows the
+ * leader or can take a backup, so each one writes the note. One call at a time.
  */
 public final class UsersCheck {
   private static final Logger LOG = LoggerFactory.getLogger(UsersCheck.class);
@@ -27,60 +33,101 @@ public final class UsersCheck {
   private final BackupSettings settings;
   private final Catalog.Opening store;
   private final OwnMember member;
+  private final EtcdRestore files;
+  private final BackupDuty duty;
   private final BackupQueue queue;
   private final Timing timing;
-  private long handledVersion;
+  private long handledAsLeader;
+  private long handledAsFollower;
   private Optional<Duration> lastRequest = Optional.empty();
 
   public UsersCheck(
       BackupSettings settings,
       Catalog.Opening store,
       OwnMember member,
+      EtcdRestore files,
+      BackupDuty duty,
       BackupQueue queue,
       Timing timing) {
     this.settings = settings;
     this.store = store;
     this.member = member;
+    this.files = files;
+    this.duty = duty;
     this.queue = queue;
     this.timing = timing;
   }
 
+  /** Only the elected companion checks, because its question adds an entry to etcd's log. */
+  boolean applies() {
+    return !settings.companion() || duty.leads();
+  }
+
   void run() {
     long version = member.authVersion(settings.database());
-    if (version == 0 || version == handledVersion) {
+    // Without any user or role so far, no backup can lack one.
+    if (!Origin.UNKNOWN.lacksAuth(version) || version == handledAsLeader) {
       return;
     }
     try {
-      if (settings.auto()) {
-        queue.request(BackupCause.USERS_CHANGED);
-      } else if (Origin.UNKNOWN.lacksAuth(version)) {
-        compareWithStore(member.origin().withAuth(version));
+      if (duty.leads()) {
+        compareWithStore(version, true);
+        handledAsLeader = version;
+      } else if (version != handledAsFollower) {
+        if (!member.catchUp()) {
+          compareWithStore(version, false);
+        }
+        handledAsFollower = version;
       }
-      handledVersion = version;
     } catch (E2dException e) {
       LOG.debug("the change of users is not noted yet; the next check tries again", e);
     }
   }
 
-  private void compareWithStore(Origin now) throws E2dException {
+  private void compareWithStore(long version, boolean leads) throws E2dException {
+    long cluster = clusterId();
     try (Catalog catalog = store.open()) {
       Listing listing = catalog.listing();
-      Optional<Origin> last = listing.headOf(now.clusterId()).map(Entry::origin);
-      if (last.isEmpty()) {
-        // The first backup may be under way with the previous users.
-        queue.request(BackupCause.USERS_CHANGED);
-      } else if (last.get().lacksAuth(now.authVersion())) {
-        requestOncePerInterval();
-        UsersNote.beforeBackup(catalog, listing, now.on(last.get().timeline()));
+      Optional<Entry> last = listing.headOf(cluster);
+      if (last.filter(backup -> !backup.origin().lacksAuth(version)).isPresent()) {
+        return;
+      }
+      if (leads) {
+        requestBackup(last.isPresent());
+      }
+      Optional<Entry> restored =
+          listing
+              .best()
+              .filter(best -> last.equals(Optional.of(best)) && !listing.viewpoint().disowns(best));
+      if (restored.isPresent()) {
+        UsersNote.beforeBackup(catalog, listing, restored.get().origin().withAuth(version));
       }
     }
   }
 
-  private void requestOncePerInterval() {
-    Duration now = timing.elapsed();
-    if (lastRequest.filter(then -> now.minus(then).compareTo(settings.interval()) < 0).isEmpty()) {
-      lastRequest = Optional.of(now);
-      queue.request(BackupCause.USERS_CHANGED);
+  private long clusterId() throws E2dException {
+    try {
+      return member.status().clusterId();
+    } catch (E2dException e) {
+      try (MemberRemains data = files.remains().orElseThrow(() -> e)) {
+        return data.applied().clusterId();
+      }
     }
+  }
+
+  /**
+   * @param extra false for the first backup, which may be under way with the previous users
+   */
+  private void requestBackup(boolean extra) {
+    if (extra && !settings.auto()) {
+      Duration now = timing.elapsed();
+      if (lastRequest
+          .filter(then -> now.minus(then).compareTo(settings.interval()) < 0)
+          .isPresent()) {
+        return;
+      }
+      lastRequest = Optional.of(now);
+    }
+    queue.request(BackupCause.USERS_CHANGED);
   }
 }

@@ -69,6 +69,29 @@ class FixedIntervalTest {
   }
 
   @Test
+  void aNodeThatIsLockedOutStillNotesTheNewUsers() throws E2dException {
+    world.backup();
+    world.etcd.leaderId = 2;
+    machine = new Machine(world, world.store, () -> false);
+    world.etcd.quorum = false;
+    world.etcd.authVersion++;
+    pass(30);
+    assertThrows(E2dException.class, machine.offers()::newest);
+  }
+
+  @Test
+  void aStoreThatRefusesIncrementalBackupsGetsFullOnes() throws E2dException {
+    world.store.refused = name -> name.endsWith(".delta");
+    machine = new Machine(world, world.store, () -> true);
+    for (int i = 0; i < 5; i++) {
+      world.change();
+      pass(340);
+      assertEquals(world.etcd.revision, world.list().get(0).revision());
+    }
+    assertTrue(machine.node().warnings().toString().contains("are not stored"));
+  }
+
+  @Test
   void aFollowerExpectsNoChangesWhileTheLeaderMayRunVersionOne() throws E2dException {
     world.backup();
     world.etcd.leaderId = 2;

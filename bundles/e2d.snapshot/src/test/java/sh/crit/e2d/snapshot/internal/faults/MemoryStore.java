@@ -41,6 +41,9 @@ final class MemoryStore implements Store {
     /** The objects that a lifecycle rule has put out of reach. */
     volatile Predicate<String> archived = name -> false;
 
+    /** The objects that cannot be written. */
+    volatile Predicate<String> refused = name -> false;
+
     /** Deleted objects that listings still show. */
     final List<StoredObject> stillListed = new CopyOnWriteArrayList<>();
 
@@ -53,6 +56,9 @@ final class MemoryStore implements Store {
     }
 
     StoredObject put(String name, byte[] bytes, Condition condition) throws E2dException {
+      if (refused.test(name)) {
+        throw failure(ErrorCode.STORAGE_UNUSABLE, name, "is not accepted");
+      }
       synchronized (this) {
         Optional<StoredObject> there = Optional.ofNullable(objects.get(name)).map(Kept::object);
         if (!condition.holds(there)) {
