@@ -163,9 +163,9 @@ class AutoBackupsTest {
   void anIdleClusterIsNotLateAndGetsABackupWithinEachDay() throws Exception {
     lead();
     expectRequests(2000, () -> write(60));
-    expectRequests(220, () -> pass(60));
+    expectRequests(4 * 220, () -> pass(4 * 60));
     restart();
-    pass(21 * 60);
+    pass(18 * 60);
     expectAllStored(1);
     pass(55);
     expectAllStored(2);

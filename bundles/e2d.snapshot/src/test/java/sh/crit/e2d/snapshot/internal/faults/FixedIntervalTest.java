@@ -88,6 +88,8 @@ class FixedIntervalTest {
       pass(340);
       assertEquals(world.etcd.revision, world.list().get(0).revision());
     }
+    world.change();
+    pass(20);
     assertTrue(machine.node().warnings().toString().contains("are not stored"));
   }
 
