@@ -59,6 +59,7 @@ final class WritingParts {
   final BackupScheduler scheduler;
   final BackupRepair repair;
   final Optional<RecordingCheck> check;
+  private final UsersCheck users;
   private final StoreParts store;
   private final BackupSettings settings;
   private final KnownStore known;
@@ -85,6 +86,7 @@ final class WritingParts {
     runner = runner(cores);
     scheduler = new BackupScheduler(settings, queue, runner, member, duty, recorder, timing);
     repair = new BackupRepair(settings, majority, runner, scheduler, survey, timing);
+    users = users();
     check =
         recording.map(
             loop ->
@@ -98,6 +100,11 @@ final class WritingParts {
                     loop,
                     scheduler::report,
                     timing));
+  }
+
+  private UsersCheck users() {
+    return new UsersCheck(
+        settings, known::open, member, store.parts.restore(), duty, queue, timing);
   }
 
   private StoreOwner owner() {
@@ -193,9 +200,8 @@ final class WritingParts {
       disk.start(runner::shorten, () -> queue.request(BackupCause.SPACE_FREED));
     }
     if (!settings.interval().isZero()) {
-      UsersCheck users =
-          new UsersCheck(settings, known::open, member, store.parts.restore(), duty, queue, timing);
-      scheduler.start(schedule, known.status(), users);
+      scheduler.start(schedule, known.status());
+      users.start();
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);
       if (recorder.isPresent() && !settings.keepChanges().isZero()) {
@@ -210,6 +216,7 @@ final class WritingParts {
   }
 
   void close() {
+    users.close();
     leases.close();
     disk.close();
     check.ifPresent(RecordingCheck::close);

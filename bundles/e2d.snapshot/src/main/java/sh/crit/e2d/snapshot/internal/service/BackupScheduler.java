@@ -29,8 +29,6 @@ public final class BackupScheduler {
   /** Gives a node that has just become the leader time for other work. */
   private static final Duration BEFORE_FIRST = Duration.ofSeconds(5);
 
-  private static final Duration AUTH_CHECK = Duration.ofSeconds(10);
-
   private final BackupSettings settings;
   private final BackupQueue queue;
   private final BackupRunner runner;
@@ -58,15 +56,11 @@ public final class BackupScheduler {
     this.timing = timing;
   }
 
-  public void start(Function<Job, Schedule> scheduler, BackupStatus status, UsersCheck users) {
+  public void start(Function<Job, Schedule> scheduler, BackupStatus status) {
     BooleanSupplier leads = recorder.isPresent() ? this::leads : this::noticingRestore;
     queue.wakes(
         scheduler.apply(
             new Job("backup", settings.interval(), BEFORE_FIRST, leads, this::turn, status::next)));
-    String name = "check of users and roles";
-    var unused =
-        scheduler.apply(
-            new Job(name, AUTH_CHECK, BEFORE_FIRST, users::applies, users::run, time -> {}));
   }
 
   boolean leads() {

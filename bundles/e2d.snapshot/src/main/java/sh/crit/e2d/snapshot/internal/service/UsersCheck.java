@@ -18,6 +18,7 @@ import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.etcd.MemberRemains;
+import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Acts on a change of users or roles, which only full backups contain. It notes the change in the
@@ -25,10 +26,11 @@ import sh.crit.e2d.spi.etcd.MemberRemains;
  * forward: with a fixed interval, at most once per interval.
  *
  * <p>The leader's node does this. If the change has locked e2d out of etcd, no node knows the
- * leader or can take a backup, so each one writes the note. One call at a time.
+ * leader or can take a backup, so each one writes the note.
  */
-public final class UsersCheck {
+public final class UsersCheck implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UsersCheck.class);
+  private static final Duration TICK = Duration.ofSeconds(10);
 
   private final BackupSettings settings;
   private final Catalog.Opening store;
@@ -37,6 +39,7 @@ public final class UsersCheck {
   private final BackupDuty duty;
   private final BackupQueue queue;
   private final Timing timing;
+  private final Loop loop = new Loop("the check of users and roles", Loop.UNLIMITED, LOG::error);
   private long handledAsLeader;
   private long handledAsFollower;
   private Optional<Duration> lastRequest = Optional.empty();
@@ -58,23 +61,41 @@ public final class UsersCheck {
     this.timing = timing;
   }
 
-  /** Only the elected companion checks, because its question adds an entry to etcd's log. */
-  boolean applies() {
-    return !settings.companion() || duty.leads();
+  public void start() {
+    loop.repeatOn(timing::after, TICK, this::tick, TICK);
   }
 
-  void run() {
+  @Override
+  public void close() {
+    loop.close();
+  }
+
+  private Duration tick() {
+    // Only the elected companion checks, because its question adds an entry to etcd's log.
+    if (!settings.companion() || duty.leads()) {
+      check();
+    }
+    return TICK;
+  }
+
+  private void check() {
     long version = member.authVersion(settings.database());
-    // Without any user or role so far, no backup can lack one.
-    if (!Origin.UNKNOWN.lacksAuth(version) || version == handledAsLeader) {
+    if (version == 0 || version == handledAsLeader) {
       return;
     }
+    boolean hasUsers = Origin.UNKNOWN.lacksAuth(version);
     try {
       if (duty.leads()) {
-        compareWithStore(version, true);
+        if (settings.auto()) {
+          // This only brings the regular check forward, which decides whether a backup is due.
+          queue.request(BackupCause.USERS_CHANGED);
+        }
+        if (hasUsers) {
+          compareWithStore(version, !settings.auto());
+        }
         handledAsLeader = version;
       } else if (version != handledAsFollower) {
-        if (!member.catchUp()) {
+        if (hasUsers && !member.catchUp()) {
           compareWithStore(version, false);
         }
         handledAsFollower = version;
@@ -84,7 +105,7 @@ public final class UsersCheck {
     }
   }
 
-  private void compareWithStore(long version, boolean leads) throws E2dException {
+  private void compareWithStore(long version, boolean requestsBackup) throws E2dException {
     long cluster = clusterId();
     try (Catalog catalog = store.open()) {
       Listing listing = catalog.listing();
@@ -92,7 +113,7 @@ public final class UsersCheck {
       if (last.filter(backup -> !backup.origin().lacksAuth(version)).isPresent()) {
         return;
       }
-      if (leads) {
+      if (requestsBackup) {
         requestBackup(last.isPresent());
       }
       Optional<Entry> restored =
@@ -119,7 +140,7 @@ public final class UsersCheck {
    * @param extra false for the first backup, which may be under way with the previous users
    */
   private void requestBackup(boolean extra) {
-    if (extra && !settings.auto()) {
+    if (extra) {
       Duration now = timing.elapsed();
       if (lastRequest
           .filter(then -> now.minus(then).compareTo(settings.interval()) < 0)

@@ -211,6 +211,8 @@ class AutoBackupsTest {
   @ValueSource(booleans = {true, false})
   void aLostChunkCausesABackupAndAWarning(boolean last) throws Exception {
     lead();
+    // The writes and the loss then fall between two regular checks, whatever their jitter.
+    pass(3);
     write(1);
     world.store.objects.remove(chunks().get(last ? chunks().size() - 1 : 1));
     pass(7);
