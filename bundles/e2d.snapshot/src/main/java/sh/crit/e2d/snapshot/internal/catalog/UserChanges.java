@@ -14,9 +14,6 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * Finds out whether users, roles or authentication were changed after a backup. It goes by the
  * descriptions of later backups, whether those can be restored or not, and by {@link UsersNote}s.
  * Within a timeline the version of the users only grows. A version that is unknown proves nothing.
- *
- * <p>If changes are not recorded, the store learns of new users only when their backup begins, so a
- * restore cannot warn of former users before that.
  */
 public final class UserChanges {
   /** A recorder has long left the chain of an older backup than these. */
