@@ -94,9 +94,13 @@ e2d() { "${homes[$1]:-$home}/bin/e2d" "${@:2}" -c "$work/node$1.yaml"; } # node,
 # The log is emptied before the fork, so that the caller cannot read that of the former run.
 run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" & } >"$work/appliance$1.log" 2>&1 # node
 
+# A node without a data directory plays a new machine, which remembers nothing, unless "same_machines" is set.
+forget_if_new() { [[ -n ${same_machines:-} || -e $work/data$1 ]] || rm -rf "$work/.node$1.yaml.memory"; } # node
+
 launch() { # nodes
   local n
   for n in "${@:-${cluster[@]}}"; do
+    forget_if_new "$n"
     run_node "$n"
     pids+=($!)
   done

@@ -61,14 +61,16 @@ auth:
   existingSecretKey: password
 
 backup:
-  # The URL of the latest backup, such as s3://BUCKET/etcd.snapshot. Backups are disabled until you set it.
+  # The URL of the latest backup, such as s3://BUCKET/etcd.snapshot. Backups are disabled until you set it. The nodes
+  # remember it, so only "off" disables them again.
   url: ""
   # Another cluster's backup.url, used read-only. A new cluster starts as a copy of that cluster.
   restoreFrom: ""
   # The interval of full backups, such as 30m. "auto" takes them as needed. Incremental backups are taken in between.
   interval: auto
-  # The encryption key is derived from the CA key, so keep a copy of the CA outside Kubernetes.
-  encryption: false
+  # The encryption key is derived from the CA key, so keep a copy of the CA outside Kubernetes. Without a value, backups are
+  # encrypted only if the data has been in encrypted backups before.
+  encryption: null
   # e2d's snapshot.s3 settings, such as endpoint, pathStyle and kmsKeyId. caCert also accepts an inline PEM certificate.
   s3: {}
   # The backup store's credentials as environment variables, such as AWS_ACCESS_KEY_ID, set here or in a Secret. Each entry is

@@ -79,7 +79,7 @@
 {{- end -}}
 
 {{- range $value, $url := dict "backup.url" $v.backup.url "backup.restoreFrom" $v.backup.restoreFrom "standby.follow" $v.standby.follow "config.bundle.url" ($config.bundle).url -}}
-  {{- if $url -}}
+  {{- if and $url (ne $url "off") -}}
     {{- with include "e2d.storeProblem" (list $ $url) }}{{ $problems = append $problems (print $value " " .) }}{{ end -}}
   {{- end -}}
 {{- end -}}

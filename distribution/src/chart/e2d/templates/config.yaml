@@ -14,8 +14,11 @@ as a secret, is set in the pod's environment instead.
   {{- $_ := set $config "tls" (dict "caCert" "/etc/e2d/pki/ca.crt" "caKey" "/etc/e2d/pki/ca.key") -}}
 {{- end -}}
 {{- $storeCa := "" -}}
-{{- if .Values.backup.url -}}
-  {{- $_ := set $config "snapshot" (set (pick .Values.backup "interval" "encryption") "file" .Values.backup.url) -}}
+{{- if eq (toString .Values.backup.url) "off" -}}
+  {{- $_ := set $config "snapshot" (dict "file" "off") -}}
+{{- else if .Values.backup.url -}}
+  {{- $_ := set $config "snapshot" (set (pick .Values.backup "interval") "file" .Values.backup.url) -}}
+  {{- if kindIs "bool" .Values.backup.encryption }}{{ $_ := set $config.snapshot "encryption" .Values.backup.encryption }}{{ end -}}
   {{- with .Values.backup.restoreFrom }}{{ $_ := set $config.snapshot "restoreFrom" . }}{{ end -}}
   {{- with .Values.backup.s3 }}{{ $_ := set $config.snapshot "s3" (deepCopy .) }}{{ end -}}
   {{- if (.Values.backup.s3).caCert | default "" | contains "-----BEGIN" -}}

@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param heals whether the node acts on sick members, instead of only warning about them
  * @param zone the configured zone of this node; empty to take that of its platform
  * @param keepsVolume whether the data of a terminated machine comes back on its replacement
+ * @param sizeUndecided whether the size is only a default, which nobody has ever set for this node
  */
 public record ClusterSpec(
     int requiredClusterSize,
@@ -32,7 +33,8 @@ public record ClusterSpec(
     boolean sendsBackups,
     boolean heals,
     String zone,
-    boolean keepsVolume) {
+    boolean keepsVolume,
+    boolean sizeUndecided) {
 
   /** A cluster that recovers automatically. */
   public ClusterSpec(
@@ -54,6 +56,7 @@ public record ClusterSpec(
         true,
         true,
         "",
+        false,
         false);
   }
 
@@ -83,7 +86,26 @@ public record ClusterSpec(
         sendsBackups,
         heals,
         inZone,
-        volumeIsKept);
+        volumeIsKept,
+        sizeUndecided);
+  }
+
+  /** With another answer to whether the size is only a default. */
+  public ClusterSpec withSizeUndecided(boolean undecided) {
+    return new ClusterSpec(
+        requiredClusterSize,
+        clusterToken,
+        bootstrapTimeout,
+        healthTimeout,
+        presence,
+        hasDataOfAnotherMachine,
+        readingLifetime,
+        operatorRecovers,
+        sendsBackups,
+        heals,
+        zone,
+        keepsVolume,
+        undecided);
   }
 
   /** With another choice of who recovers the cluster. */
@@ -100,7 +122,8 @@ public record ClusterSpec(
         sendsBackups,
         heals,
         zone,
-        keepsVolume);
+        keepsVolume,
+        sizeUndecided);
   }
 
   /** With another answer to whether the node acts on sick members. */
@@ -117,7 +140,8 @@ public record ClusterSpec(
         sendsBackups,
         acts,
         zone,
-        keepsVolume);
+        keepsVolume,
+        sizeUndecided);
   }
 
   /** With another answer to whether nodes send each other backups. */
@@ -134,7 +158,8 @@ public record ClusterSpec(
         sends,
         heals,
         zone,
-        keepsVolume);
+        keepsVolume,
+        sizeUndecided);
   }
 
   /**
@@ -154,7 +179,8 @@ public record ClusterSpec(
         sendsBackups,
         heals,
         zone,
-        keepsVolume);
+        keepsVolume,
+        sizeUndecided);
   }
 
   /**

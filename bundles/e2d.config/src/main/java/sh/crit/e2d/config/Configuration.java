@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,20 +20,23 @@ import sh.crit.e2d.config.internal.values.EtcdFlags;
  * be printed, because it omits the values of hidden keys.
  *
  * @param values the value of each of the {@link Keys}
+ * @param undecided the keys that nobody has set, and whose default gives way to what the node finds
+ *     out: the size of the other nodes, and the encryption of the data's backups
  */
-public record Configuration(Map<Key<?>, Object> values) {
+public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
   private static final Pattern SPACES =
       Pattern.compile("https://[^/]+\\.digitaloceanspaces\\.com(/|$)", Pattern.CASE_INSENSITIVE);
 
   public Configuration {
     values = Map.copyOf(values);
+    undecided = Set.copyOf(undecided);
   }
 
   /** Asks the function for the value of every key. */
-  public static Configuration of(Function<Key<?>, Object> valueOf) {
+  public static Configuration of(Function<Key<?>, Object> valueOf, Set<Key<?>> undecided) {
     Map<Key<?>, Object> values = new HashMap<>();
     Keys.all().forEach(key -> values.put(key, valueOf.apply(key)));
-    return new Configuration(values);
+    return new Configuration(values, undecided);
   }
 
   /** The value of a key, or its default. */

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.internal.EnvironmentReader;
 import sh.crit.e2d.config.internal.SourceReader;
 import sh.crit.e2d.config.internal.edit.SettingChange;
@@ -44,6 +46,7 @@ public final class ConfigurationLoader {
 
   private final ProvidedTypes provided;
   private final HostAddresses hosts;
+  private final Function<Path, NodeMemory> memory;
 
   /**
    * Accepts only the built-in storages: {@code file}, {@code s3} and {@code https} at DigitalOcean.
@@ -69,10 +72,15 @@ public final class ConfigurationLoader {
 
   ConfigurationLoader(
       Set<String> knownDiscoveryTypes, Predicate<String> moreStorageSchemes, HostAddresses hosts) {
-    this(new ProvidedTypes(knownDiscoveryTypes, moreStorageSchemes, ""), hosts);
+    this(
+        new ProvidedTypes(knownDiscoveryTypes, moreStorageSchemes, ""),
+        hosts,
+        dataDir -> new NodeMemory(dataDir, List.of()));
   }
 
-  private ConfigurationLoader(ProvidedTypes provided, HostAddresses hosts) {
+  private ConfigurationLoader(
+      ProvidedTypes provided, HostAddresses hosts, Function<Path, NodeMemory> memory) {
+    this.memory = memory;
     this.provided = provided;
     this.hosts = hosts;
   }
@@ -86,7 +94,16 @@ public final class ConfigurationLoader {
   public ConfigurationLoader with(
       Set<String> knownDiscoveryTypes, Predicate<String> moreStorageSchemes, String remedy) {
     return new ConfigurationLoader(
-        new ProvidedTypes(knownDiscoveryTypes, moreStorageSchemes, remedy), hosts);
+        new ProvidedTypes(knownDiscoveryTypes, moreStorageSchemes, remedy), hosts, memory);
+  }
+
+  /**
+   * A loader with another memory than the one in the configured data directory.
+   *
+   * @param ofDataDir is given the configured data directory
+   */
+  public ConfigurationLoader remembering(Function<Path, NodeMemory> ofDataDir) {
+    return new ConfigurationLoader(provided, hosts, ofDataDir);
   }
 
   /**
@@ -118,14 +135,22 @@ public final class ConfigurationLoader {
       Map<String, String> environment) {
     Draft draft = new Draft();
     base.given().forEach(draft::set);
+    base.given().keySet().stream().filter(base::isRemembered).forEach(draft::remove);
     changes.forEach(change -> change.applyTo(draft, new ValueOrigin(source, 0, change.name())));
     return interpret(draft, new Problems(base.version()), base.label(), environment);
+  }
+
+  /** The same configuration with the data directory that a running etcd still uses. */
+  public LoadResult withDataDir(
+      LoadResult.Loaded base, Path dataDir, Map<String, String> environment) {
+    SettingChange change = new SettingChange(Keys.DATA_DIR, "", Optional.of(dataDir.toString()));
+    return change(base, List.of(change), "the running etcd", environment);
   }
 
   private LoadResult interpret(
       Draft draft, Problems problems, String label, Map<String, String> environment) {
     Interpreter interpreter = new Interpreter(draft, problems, hosts, environment, provided);
-    Configuration configuration = interpreter.interpret();
+    Configuration configuration = interpreter.interpret(memory);
     warnOfReaders(configuration, interpreter.origins(), problems);
     if (!problems.errors().isEmpty()) {
       return new LoadResult.Rejected(problems.errors(), problems.warnings());
@@ -204,7 +229,7 @@ public final class ConfigurationLoader {
     new EnvironmentReader(environment, draft, new Problems()).read();
     Problems found = new Problems();
     Path dataDir =
-        new Interpreter(draft, found, hosts, environment, provided).interpret().dataDir();
+        new Interpreter(draft, found, hosts, environment, provided).interpret(memory).dataDir();
     boolean usable =
         Stream.concat(ofSource.errors().stream(), found.errors().stream())
             .map(problem -> problem.origin().key())

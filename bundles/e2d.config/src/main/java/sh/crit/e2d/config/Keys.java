@@ -95,6 +95,7 @@ public final class Keys {
   public static final Key<Integer> CLUSTER_SIZE =
       key("cluster.size", "E2D_REQUIRED_CLUSTER_SIZE", Syntax.parsed(NUMBER, ClusterValues::size))
           .byDefault("1")
+          .defaultInWords("[remembered](behaviour.md#what-a-node-remembers), or else `1`")
           .inAlpha("requiredClusterSize")
           .property("requiredClusterSize", Pid.CORE, Pid.VITALS)
           .means("Number of voting members: 1, 3, 5 or 7. Must match on all nodes.");
@@ -438,14 +439,14 @@ public final class Keys {
                   + " [standby](../operate/standby.md) of that cluster.");
 
   public static final Key<Optional<String>> SNAPSHOT_FILE =
-      key("snapshot.file", "E2D_SNAPSHOT_FILE", Syntax.<Optional<String>>dependent(TEXT))
-          .defaultInWords("no backups")
+      key("snapshot.file", "E2D_SNAPSHOT_FILE", Syntax.<Optional<String>>dependent(LITERAL))
+          .defaultInWords("[remembered](behaviour.md#what-a-node-remembers), or else no backups")
           .inAlpha()
           .formerly("snapshot.backupUrl", "E2D_SNAPSHOT_BACKUP_URL")
           .property("url", Pid.SNAPSHOT)
           .property("backupUrl", Pid.CORE)
           .means(
-              "URL of the latest backup. A node that finds a backup there never bootstraps"
+              "URL of the latest backup, or `off`. A node that finds a backup there never bootstraps"
                   + " an empty cluster automatically.");
 
   public static final Key<Optional<String>> RESTORE_FROM =
@@ -504,6 +505,7 @@ public final class Keys {
   public static final Key<Boolean> SNAPSHOT_ENCRYPTION =
       key("snapshot.encryption", "E2D_SNAPSHOT_ENCRYPTION", Syntax.BOOLEAN)
           .byDefault("false")
+          .defaultInWords("[remembered](behaviour.md#what-a-node-remembers), or else `false`")
           .inAlpha()
           .property("encryption", Pid.SNAPSHOT)
           .means("Encrypts backups with a key derived from `tls.caKey`.");

@@ -83,6 +83,11 @@ public sealed interface LoadResult {
           .isPresent();
     }
 
+    /** Whether the key is left out, and has the value that the node had before. */
+    public boolean isRemembered(Key<?> key) {
+      return origin(key).source().equals(ValueOrigin.REMEMBERED);
+    }
+
     /** Where the key was set. For a key with its default, the source as a whole. */
     public ValueOrigin origin(Key<?> key) {
       ValueOrigin given = origins.get(key);

@@ -65,7 +65,7 @@ public record Setting(String key, String value, String origin) {
   public static String origin(ValueOrigin given) {
     if (given == null) {
       return "default";
-    } else if (given.source().equals(ValueOrigin.CONFIG_ADMIN)) {
+    } else if (List.of(ValueOrigin.CONFIG_ADMIN, ValueOrigin.REMEMBERED).contains(given.source())) {
       return given.source();
     }
     return given.line() > 0

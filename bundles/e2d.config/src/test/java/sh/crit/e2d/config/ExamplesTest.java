@@ -51,7 +51,7 @@ class ExamplesTest {
     assertEquals("127.0.0.1", network.peer().bindHost());
     assertEquals("127.0.0.1", network.gossip().bindHost());
     String open = file.replaceAll("(client|peer|gossip): 127\\.0\\.0\\.1", "$1: 0.0.0.0");
-    assertEquals(Loading.valid(""), Loading.valid(open));
+    assertEquals(Loading.valid("").values(), Loading.valid(open).values());
   }
 
   /** Removing the first "#" of commented keys must give valid keys. */

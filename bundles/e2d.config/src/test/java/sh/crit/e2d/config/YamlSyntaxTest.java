@@ -97,7 +97,7 @@ class YamlSyntaxTest {
         "%YAML 1.1\n---\nrequiredClusterSize: 1\n",
       })
   void emptyDocumentsMeanTheDefaults(String yaml) {
-    assertEquals(Loading.valid("{}"), Loading.valid(yaml));
+    assertEquals(Loading.valid("{}").values(), Loading.valid(yaml).values());
   }
 
   @Test

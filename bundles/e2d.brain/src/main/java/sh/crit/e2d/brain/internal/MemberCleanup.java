@@ -151,18 +151,7 @@ final class MemberCleanup {
         || cluster.members().stream().anyMatch(m -> Tenures.givesUpSeat(context, m))) {
       return Optional.empty();
     }
-    List<Awaited> undecided =
-        cluster.members().stream()
-            .filter(m -> m.id() != cluster.leaderId())
-            .filter(m -> context.nodeOf(m).filter(p -> agrees(context, p)).isEmpty())
-            .map(
-                m ->
-                    WaitingState.CONFIGURATION.of(
-                        "node "
-                            + label(m)
-                            + " to be configured with "
-                            + HumanText.count(context.size(), "member")))
-            .toList();
+    List<Awaited> undecided = disagreements(context, cluster);
     DecisionBuilder builder = new DecisionBuilder(context, Situation.SIZE_REDUCED);
     String why =
         "the cluster has "
@@ -182,6 +171,28 @@ final class MemberCleanup {
         .filter(m -> m.id() != cluster.leaderId())
         .max(dispensability(context, cluster))
         .map(m -> builder.step(NodeStatus.RUNNING, why, new Step.RemoveMember(cluster, m, false)));
+  }
+
+  /**
+   * A default size removes only the second voter of an abandoned handover, because more voters mean
+   * that the configuration has lost its size.
+   */
+  private static List<Awaited> disagreements(RuleContext context, ClusterReading cluster) {
+    if (context.spec().sizeUndecided() && cluster.voters() > 2) {
+      long odd = cluster.voters() | 1;
+      return List.of(WaitingState.SIZE.of("no member is removed without it", odd));
+    }
+    return cluster.members().stream()
+        .filter(m -> m.id() != cluster.leaderId())
+        .filter(m -> context.nodeOf(m).filter(p -> agrees(context, p)).isEmpty())
+        .map(
+            m ->
+                WaitingState.CONFIGURATION.of(
+                    "node "
+                        + label(m)
+                        + " to be configured with "
+                        + HumanText.count(context.size(), "member")))
+        .toList();
   }
 
   /** The zone with the most voters gives one up. Which pods remain does not depend on zones. */

@@ -54,6 +54,7 @@ final class Facts {
   private final Machines machines = new Machines();
   private String zone = "";
   private boolean keepsVolume;
+  private boolean sizeUndecided;
   private int size = 3;
   private boolean operatorRecovers;
   private boolean sendsBackups = true;
@@ -104,6 +105,7 @@ final class Facts {
     return ClusterSpec.of(size, token, Duration.ofMinutes(30), Duration.ofMinutes(5))
         .withOperatorRecovering(operatorRecovers)
         .withSendingBackups(sendsBackups)
+        .withSizeUndecided(sizeUndecided)
         .withMachine(zone, keepsVolume)
         .withDataOfAnotherMachine(ofAnotherMachine);
   }
@@ -163,7 +165,10 @@ final class Facts {
   void add(Words words) {
     String verb = words.take("a fact");
     switch (verb) {
-      case "size" -> size = words.number("a size");
+      case "size" -> {
+        sizeUndecided = words.accept("unset");
+        size = sizeUndecided ? 1 : words.number("a size");
+      }
       case "token" -> token = words.take("a token");
       case "operator-recovers" -> operatorRecovers = true;
       case "sends-no-backups" -> sendsBackups = false;

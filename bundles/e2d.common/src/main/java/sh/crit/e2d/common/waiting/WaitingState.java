@@ -145,6 +145,10 @@ public enum WaitingState {
   SPLIT_BRAIN(
       "split-brain", "the operator:", "decide which cluster to keep, and stop the other one"),
   CONFIGURATION("config-mismatch", "%s", "make the configurations of the nodes match"),
+  SIZE(
+      "size-unset",
+      "the operator: cluster.size is not set, and %s",
+      "set cluster.size on all nodes, for example with e2d config set cluster.size %s"),
   SHARED_ADDRESS("duplicate-node", "%s", "give each node a unique name and address"),
   LOCKED_OUT(
       "etcd-auth", "a user of etcd: %s", "the node continues when etcd accepts its credentials"),
@@ -155,6 +159,10 @@ public enum WaitingState {
       "add the machine to the group or tag it, and check with e2d discover"),
   DISK(
       "disk-not-mounted", "the disk of %s to be mounted%s", "if that disk is permanently lost, %s"),
+  DATA_LEFT_BEHIND(
+      "data-dir-changed",
+      "this node's data, which was in %s at the last start: dataDir is now %s, which has %s",
+      "move the data there, or set dataDir back; to continue without that data, run %s"),
   OWN_NAME("name-unresolved", "%s to resolve", "fix DNS, or add the name to /etc/hosts"),
   OWN_ADDRESS(
       "address-changed",

@@ -55,10 +55,9 @@ record ConfigurationCommands(ProgramContext context) implements ProgramCommand {
     report.require();
     List<String> warnings = new ArrayList<>();
     report.warnings().forEach(warning -> warnings.add(warning.toString()));
-    context
-        .disks(node.files())
+    node.location()
         .awaited()
-        .ifPresent(disk -> warnings.add("dataDir: a node would wait for " + disk));
+        .ifPresent(data -> warnings.add("dataDir: a node would wait for " + data.line()));
     warnings.forEach(context::warn);
     return context.answer(
         call, new Valid(true, choice.label(), warnings), choice.label() + " is valid\n");

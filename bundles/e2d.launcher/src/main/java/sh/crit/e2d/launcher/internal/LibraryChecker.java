@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
@@ -27,6 +29,7 @@ import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.launcher.internal.node.DataLocation;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /** Checks configurations with the library that the configuration bundle also contains. */
@@ -46,17 +49,47 @@ final class LibraryChecker implements ConfigurationChecker {
   @Override
   public Checked check(ConfigurationChoice choice) throws E2dException {
     Read read = load(source(choice));
-    LoadResult result = read.result();
-    NodeFiles files = new NodeFiles(result.configuration().dataDir());
-    if (!(result instanceof LoadResult.Loaded loaded)) {
-      throw new IllegalStateException("a configuration without problems that was not loaded");
-    }
+    LoadResult.Loaded written = valid(read.result());
+    Optional<Path> serving = location(written, choice).stillServing();
+    LoadResult.Loaded loaded =
+        serving.isEmpty()
+            ? written
+            : valid(
+                loader(source(choice), scheme -> true)
+                    .withDataDir(written, serving.get(), environment));
     return new CheckedNode(
-        files,
+        new NodeFiles(loaded.configuration().dataDir()),
+        location(loaded, choice),
         loaded,
         new Preflight(Optional.of(layout.home()), environment),
         read.missing(),
         plugins(loaded));
+  }
+
+  private static LoadResult.Loaded valid(LoadResult result) throws E2dException {
+    // Throws the problems of a rejected one.
+    result.configuration();
+    return (LoadResult.Loaded) result;
+  }
+
+  DataLocation location(LoadResult.Loaded loaded, ConfigurationChoice choice) {
+    return DataLocation.of(loaded.configuration(), choice, layout, environment);
+  }
+
+  /** A loader that accepts every discovery type, and knows what the node remembers. */
+  ConfigurationLoader loader(ConfigurationSource source, Predicate<String> moreStorageSchemes) {
+    List<Path> memory = DataLocation.memoryDirectories(file(source), layout, environment);
+    return new ConfigurationLoader(Set.of(), moreStorageSchemes)
+        .remembering(dataDir -> new NodeMemory(dataDir, memory));
+  }
+
+  private static Optional<Path> file(ConfigurationSource source) {
+    if (source instanceof ConfigurationSource.Edited edited) {
+      return Optional.of(edited.path());
+    }
+    return source instanceof ConfigurationSource.File file
+        ? Optional.of(file.path())
+        : Optional.empty();
   }
 
   /** Opens the plugins only if the configuration has settings for them. */
@@ -88,11 +121,16 @@ final class LibraryChecker implements ConfigurationChecker {
    * file may have changed since; otherwise the configured one.
    */
   NodeFiles locate(ConfigurationChoice choice) throws E2dException {
-    ConfigurationLoader loader = new ConfigurationLoader(Set.of());
+    ConfigurationLoader loader = loader(source(choice), scheme -> false);
     LoadResult result = loader.load(source(choice), environment);
     if (result instanceof LoadResult.Loaded loaded) {
       NodeFiles told = new NodeFiles(loaded.configuration().dataDir());
-      return isInUse(told) ? told : running(choice).map(NodeFiles::new).orElse(told);
+      return isInUse(told)
+          ? told
+          : running(choice)
+              .or(() -> location(loaded, choice).stillServing())
+              .map(NodeFiles::new)
+              .orElse(told);
     }
     return running(choice)
         .or(() -> loader.dataDir(source(choice), environment))
@@ -129,8 +167,8 @@ final class LibraryChecker implements ConfigurationChecker {
   Read load(ConfigurationSource source) throws E2dException {
     Set<String> rareSchemes = new TreeSet<>();
     ConfigurationLoader loader =
-        new ConfigurationLoader(
-            Set.of(),
+        loader(
+            source,
             scheme -> {
               rareSchemes.add(scheme);
               return true;
@@ -172,6 +210,7 @@ final class LibraryChecker implements ConfigurationChecker {
   /** A configuration that was read. */
   private record CheckedNode(
       NodeFiles files,
+      DataLocation location,
       LoadResult.Loaded loaded,
       Preflight machine,
       List<ConfigurationProblem> missing,

@@ -2,7 +2,10 @@ package sh.crit.e2d.launcher.internal;
 
 import static sh.crit.e2d.commands.CommandParser.usage;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
@@ -11,7 +14,6 @@ import sh.crit.e2d.launcher.internal.StopReport.Pids;
 import sh.crit.e2d.launcher.internal.node.ArchiveTraining;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker.Checked;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
-import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.node.EtcdFirst;
 import sh.crit.e2d.launcher.internal.node.LaunchLogging;
 import sh.crit.e2d.launcher.internal.node.NamedPeers;
@@ -62,9 +64,8 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     context.becomeNode();
     Checked node = context.checker().check(choice);
     boolean waited = false;
-    while (context.disks(node.files()).awaited().isPresent()) {
-      DataDisks disks = context.disks(node.files());
-      if (!new StartWait(node.files(), disks).await(disks::awaited, context::say)) {
+    while (node.location().awaited().isPresent()) {
+      if (!awaitData(node.files(), choice)) {
         return ProgramContext.SUCCESS;
       }
       waited = true;
@@ -85,11 +86,34 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
       // The process that started this one has just checked the rest.
       StartChecks.require(node.files());
     }
-    context.disks(node.files()).remember();
+    List<String> unremembered =
+        node.location().remember().filter(any -> !isContainer()).stream().toList();
     LaunchLogging.appliance(context.around().layout(), background ? node.files().logs() : null);
     first.report();
-    boolean detached = new NodeRun(context.around().layout(), Versions.own()).run(node, choice);
-    return detached ? DETACHED : ProgramContext.SUCCESS;
+    List<Path> memory = node.location().memory().directories();
+    NodeRun run = new NodeRun(context.around().layout(), Versions.own(), memory, unremembered);
+    return run.run(node, choice) ? DETACHED : ProgramContext.SUCCESS;
+  }
+
+  /** A container runtime mounts the volumes itself. A systemd service has no such guarantee. */
+  private boolean isContainer() {
+    Map<String, String> environment = context.around().environment();
+    return !environment.containsKey("INVOCATION_ID")
+        && (environment.containsKey("KUBERNETES_SERVICE_HOST")
+            || Files.exists(Path.of("/.dockerenv"))
+            || Files.exists(Path.of("/run/.containerenv")));
+  }
+
+  /** The wait also ends if the configuration gets another data directory. */
+  private boolean awaitData(NodeFiles files, ConfigurationChoice choice)
+      throws E2dException, InterruptedException {
+    return new StartWait(files)
+        .await(
+            () ->
+                Optional.of(context.checker().check(choice))
+                    .filter(node -> node.files().equals(files))
+                    .flatMap(node -> node.location().awaited()),
+            context::say);
   }
 
   private EtcdFirst startEtcdFirst(Checked node, ConfigurationChoice choice) {
@@ -109,7 +133,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
   /** The configuration is read again each time, so that a correction of it ends the wait too. */
   private boolean awaitOwnName(NodeFiles files, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
-    return new StartWait(files, context.disks(files))
+    return new StartWait(files)
         .await(() -> StartWait.ownName(context.checker().check(choice)), context::say);
   }
 
@@ -120,10 +144,9 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     }
     Checked node = context.checker().check(choice);
     requireSameDataDir(node, choice);
-    DataDisks disks = context.disks(node.files());
-    Starter starter = new Starter(context.around().layout(), node.files(), disks, context::say);
+    Starter starter = new Starter(context.around().layout(), node, context::say);
     Optional<Readiness> running = starter.alreadyRunning();
-    boolean late = disks.awaited().isPresent();
+    boolean late = node.location().awaited().isPresent();
     if (running.isEmpty()) {
       if (!late && StartWait.ownName(node).isEmpty()) {
         requireStartable(node);

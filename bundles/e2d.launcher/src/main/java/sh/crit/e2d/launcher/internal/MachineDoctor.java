@@ -26,6 +26,7 @@ import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.launcher.internal.doctor.Rendezvous;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
+import sh.crit.e2d.launcher.internal.node.StartWait;
 import sh.crit.e2d.probes.DiskCheck;
 import sh.crit.e2d.probes.DoctorText;
 import sh.crit.e2d.probes.LimitChecks;
@@ -94,13 +95,17 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
   }
 
   private Finding ofDisk(String node, ConfigurationChecker.Checked checked) {
-    return context
-        .disks(checked.files())
+    return checked
+        .location()
         .awaited()
         .map(
-            disk ->
+            data ->
                 new Finding(
-                    node, "disk", Result.FAILED, "a node would wait for " + disk, "mount the disk"))
+                    node,
+                    "disk",
+                    Result.FAILED,
+                    "a node would wait for " + data.line(),
+                    StartWait.action(data.code())))
         .orElseGet(
             () ->
                 new DiskCheck(checked.files().home(), checked.configuration().timers()).run(node));

@@ -3,12 +3,10 @@ package sh.crit.e2d.launcher.internal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Conversion;
@@ -18,7 +16,6 @@ import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
-import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
 /** Checks, with the rights of this process, whether the next start would accept a configuration. */
@@ -35,7 +32,7 @@ record NextStart(
         machine().validate(loaded, checker().running(choice).orElse(files.dataDir()));
     // A directory that is not mounted or created yet cannot be judged.
     boolean comesLater =
-        new DataDisks(files, layout, environment).awaited().isPresent()
+        checker().location(loaded, choice).awaited().isPresent()
             || SystemService.willCreate(files.dataDir());
     PluginSettings plugins = checker().plugins(loaded);
     List<ConfigurationProblem> warnings =
@@ -85,7 +82,7 @@ record NextStart(
       return List.of();
     }
     return AvailableTypes.by(layout)
-        .only(new ConfigurationLoader(Set.of()))
+        .only(checker().loader(content, scheme -> false))
         .load(content, environment)
         .problems()
         .stream()

@@ -9,13 +9,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
-import sh.crit.e2d.launcher.internal.node.DataDisks;
 import sh.crit.e2d.launcher.internal.node.LastConfiguration;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.launcher.internal.process.SystemService;
@@ -155,10 +153,6 @@ final class ProgramContext {
 
   private LastConfiguration last() {
     return new LastConfiguration(around.layout(), around.environment());
-  }
-
-  DataDisks disks(NodeFiles files) {
-    return new DataDisks(files, around.layout(), around.environment());
   }
 
   String standardInput() throws E2dException {

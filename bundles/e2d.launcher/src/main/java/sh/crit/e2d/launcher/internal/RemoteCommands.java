@@ -23,6 +23,7 @@ import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.commands.Flag;
 import sh.crit.e2d.commands.ReportFile;
+import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.TypedChanges;
@@ -118,7 +119,7 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
       }
       Optional<Readiness> waiting =
           e.code() == ErrorCode.NOT_RUNNING
-              ? new StartWait(files, context.disks(files)).status()
+              ? new StartWait(files).status(() -> awaitedData(call))
               : Optional.empty();
       if (waiting.isEmpty()) {
         throw e;
@@ -126,12 +127,21 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
       if (!call.name().equals("status")) {
         String why =
             "e2d does not accept commands yet: it is waiting for "
-                + context.disks(files).awaited().orElse("its own name to resolve");
+                + waiting.get().waitingFor().get(0);
         throw new E2dException(
             ErrorCode.UNREACHABLE, "client.connect", files.dataDir().toString(), why, e);
       }
       context.around().out().println(call.json() ? waiting.get().json() : waiting.get().report());
       return ProgramContext.DEGRADED;
+    }
+  }
+
+  /** Empty for an invalid configuration, with which no node waits. */
+  private Optional<Awaited> awaitedData(Call call) {
+    try {
+      return context.node(context.choice(call)).read().location().awaited();
+    } catch (E2dException e) {
+      return Optional.empty();
     }
   }
 

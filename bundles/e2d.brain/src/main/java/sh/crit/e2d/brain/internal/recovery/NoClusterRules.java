@@ -27,6 +27,7 @@ import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
 import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
 import sh.crit.e2d.brain.internal.founding.NonFounders;
 import sh.crit.e2d.brain.internal.founding.StoppedMachineRule;
+import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 
@@ -89,6 +90,31 @@ public final class NoClusterRules {
               "a cluster exists, and no quorum has answered this node",
               hindrances);
     }
+    return awaitSize(context).orElseGet(() -> unlessUnknown(context));
+  }
+
+  /** The default size would make one of several nodes a cluster without any redundancy. */
+  private static Optional<Decision> awaitSize(RuleContext context) {
+    long others =
+        Stream.concat(
+                context.seen().peers().discovered().value().orElse(List.of()).stream(),
+                context.present().stream().map(NodeInfo::gossip))
+            .filter(address -> !address.equals(context.self().gossip()))
+            .distinct()
+            .count();
+    if (!context.spec().sizeUndecided() || others == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+            .wait(
+                "this node does not know the size of its cluster",
+                WaitingState.SIZE.of(
+                    "discovery lists " + HumanText.count(others, "other node"),
+                    others < 2 ? 1 : 3)));
+  }
+
+  private static Decision unlessUnknown(RuleContext context) {
     List<Awaited> unknowns = unknowns(context);
     if (!unknowns.isEmpty()) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
@@ -101,7 +127,7 @@ public final class NoClusterRules {
     if (context.memory().hadData() && BackupChoice.kind(context) != BackupState.Kind.HOLDS) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
-              "this node has lost the data of a cluster that may still run on other nodes",
+              "this node was a member, but its data directory is empty now, and there is no backup; its cluster may still run on other nodes",
               WaitingState.LOST_DATA.of());
     }
     return Tenures.awaitListing(context)

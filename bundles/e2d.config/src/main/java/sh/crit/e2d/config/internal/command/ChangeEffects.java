@@ -1,15 +1,19 @@
 package sh.crit.e2d.config.internal.command;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Setting;
 import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.SharedSettings;
+import sh.crit.e2d.config.internal.values.RememberedSettings;
 
 /**
  * Compares the effective values before and after a command.
@@ -78,6 +82,25 @@ record ChangeEffects(
         .flatMap(List::stream)
         .distinct()
         .toList();
+  }
+
+  /** What the node does about a removed key, or about data that would be left behind. */
+  List<String> notes(List<SettingChange> named) {
+    Stream<String> kept =
+        named.stream()
+            .filter(change -> after.atRestart().isRemembered(change.key()))
+            .map(change -> RememberedSettings.describe(after.atRestart(), change.key()));
+    Path next = after.atRestart().configuration().dataDir();
+    Stream<String> leftBehind =
+        before.stream()
+            .map(old -> old.inForce().configuration().dataDir())
+            .filter(old -> SettingChange.keys(named).contains(Keys.DATA_DIR) && !old.equals(next))
+            .filter(old -> Files.exists(new NodeFiles(old).database()))
+            .map(
+                old ->
+                    "after it is stopped, the node waits until you have moved its data from %s to %s"
+                        .formatted(old, next));
+    return Stream.concat(kept, leftBehind).toList();
   }
 
   private Stream<SettingChange> parts(Key<?> key) {

@@ -1,12 +1,10 @@
 package sh.crit.e2d.config.internal.command;
 
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -24,8 +22,7 @@ record DataRisks(Configuration before, Configuration after) {
             risks.bundles(),
             risks.members(),
             risks.companion(),
-            risks.savedFiles(),
-            risks.dataDir())
+            risks.savedFiles())
         .flatMap(Optional::stream)
         .toList();
   }
@@ -121,19 +118,6 @@ record DataRisks(Configuration before, Configuration after) {
     return when(
         after.isCompanion() && decreases(Keys.COMPANION_SAVE_FILES),
         "The control plane's files are no longer saved, and backups alone do not restore a lost control plane.");
-  }
-
-  private Optional<String> dataDir() {
-    return when(
-        !before.dataDir().equals(after.dataDir())
-            && !after.isCompanion()
-            && (holdsData(before) || !holdsData(after)),
-        "e2d does not move data. Before the next start or update, stop the node and move any data from %s to %s."
-            .formatted(before.dataDir(), after.dataDir()));
-  }
-
-  private static boolean holdsData(Configuration of) {
-    return Files.exists(new NodeFiles(of.dataDir()).member());
   }
 
   private boolean keepsStore() {

@@ -54,6 +54,7 @@ record FileChange(Settings settings, List<SettingChange> changes) {
     List<String> warnings =
         new ArrayList<>(
             result.warnings().stream().map(ConfigurationProblem::toString).distinct().toList());
+    warnings.addAll(effects.notes(changes));
     if (before.isEmpty()) {
       warnings.add(
           "the file was invalid before, so effects on other keys and new risks to the data are not listed; check the values with e2d config show");

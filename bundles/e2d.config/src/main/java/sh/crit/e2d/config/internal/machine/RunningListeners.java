@@ -49,7 +49,7 @@ public final class RunningListeners {
             configured.network().peer(),
             address(line, "--listen-peer-urls="),
             address(line, "--initial-advertise-peer-urls=")));
-    return new Configuration(values);
+    return new Configuration(values, configured.undecided());
   }
 
   /** The temporary etcd of an interrupted recovery or upgrade has no launch record. */

@@ -3,9 +3,11 @@ package sh.crit.e2d.config.internal.model;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
@@ -73,18 +75,20 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         }
       }
     }
+    Set<Key<?>> undecided = new HashSet<>(fresh.undecided());
     if (fresh.get(Keys.SNAPSHOT_ENCRYPTION) && running.get(Keys.CA_KEY).isEmpty()) {
       Keys.all().stream()
           .filter(key -> key.fullName().startsWith("snapshot.") || key.equals(Keys.FOLLOW))
           .forEach(key -> values.put(key, running.get(key)));
       values.put(Keys.COMPANION_SAVE_FILES, false);
+      running.undecided().stream().filter(Keys.SNAPSHOT_ENCRYPTION::equals).forEach(undecided::add);
       waiting.add(new Change("snapshot", "no encryption", "encryption"));
     }
     if (!needsRestart(Keys.HOST, running, fresh)) {
       LISTENERS.forEach(
           key -> values.put(key, withHost(running.get(key), running.host(), fresh.host())));
     }
-    return new LiveUpdate(new Configuration(values), waiting);
+    return new LiveUpdate(new Configuration(values, undecided), waiting);
   }
 
   /** Replaces a detected address. A listener that is bound to a single address keeps it. */
@@ -98,7 +102,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
         values.put(key, new Listener(bind, new HostPort(host, old.port()), old.tls()));
       }
     }
-    return new Configuration(values);
+    return new Configuration(values, running.undecided());
   }
 
   /** Besides the keys that always need a restart, some need one together with other changes. */

@@ -50,6 +50,7 @@ final class ActiveConfiguration {
   private final Map<String, String> environment;
   private final Providers providers;
   private final Optional<Path> home;
+  private final Optional<Path> dataDir;
   private final DeclaredSettings declared;
   private final ConfigAdminWriter writer;
   private final HandoverState successor;
@@ -85,6 +86,7 @@ final class ActiveConfiguration {
     this.environment = environment;
     this.providers = new Providers(context);
     this.home = Optional.ofNullable(context.getProperty("e2d.home")).map(Path::of);
+    this.dataDir = Optional.ofNullable(context.getProperty("e2d.dataDir")).map(Path::of);
     this.declared = declared;
     this.writer = new ConfigAdminWriter(admin);
     this.successor = new HandoverState(context, admin);
@@ -315,7 +317,7 @@ final class ActiveConfiguration {
     }
     Map<String, String> values = loaded.configuration().get(Keys.PLUGIN_SETTINGS);
     if (inForce != null) {
-      result = result.with(new HarmfulChanges(inForce).in(loaded), List.of());
+      result = result.with(otherMode(loaded), List.of());
     }
     if (values.isEmpty()) {
       return result;
@@ -335,6 +337,16 @@ final class ActiveConfiguration {
         .with(List.of(), declared.get().warnings(loaded));
   }
 
+  private List<ConfigurationProblem> otherMode(LoadResult.Loaded loaded) {
+    return inForce.isCompanion() == loaded.configuration().isCompanion()
+        ? List.of()
+        : List.of(
+            new ConfigurationProblem(
+                ErrorCode.BAD_CONFIGURATION,
+                loaded.origin("companion"),
+                "cannot be added or removed while the node runs; stop the node first"));
+  }
+
   private void apply(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
     DirectChanges needed = changes.effective(file.configuration(), loaded.configuration());
     if (!needed.equals(changes)
@@ -346,7 +358,7 @@ final class ActiveConfiguration {
   }
 
   private void activate(LoadResult.Loaded file, LoadResult.Loaded loaded, DirectChanges changes) {
-    Configuration running = inForce == null ? RunningListeners.applyTo(loaded) : inForce;
+    Configuration running = inForce == null ? RunningListeners.applyTo(atStart(loaded)) : inForce;
     LiveUpdate update =
         running.equals(loaded.configuration())
             ? new LiveUpdate(running, List.of())
@@ -379,6 +391,21 @@ final class ActiveConfiguration {
     tell(
         Stream.concat(Notices.waiting(loaded, update.waiting()).stream(), warnings).toList(),
         Level.WARN);
+  }
+
+  /** The launcher keeps the previous data directory while an etcd still runs there. */
+  private LoadResult.Loaded atStart(LoadResult.Loaded loaded) {
+    return dataDir
+        .filter(used -> !used.equals(loaded.configuration().dataDir()))
+        .map(used -> loader.withDataDir(loaded, used, environment))
+        .filter(LoadResult.Loaded.class::isInstance)
+        .map(LoadResult.Loaded.class::cast)
+        .orElse(loaded);
+  }
+
+  /** The file as it was last accepted, without the changes in Config Admin. */
+  Optional<LoadResult.Loaded> stored() {
+    return Optional.ofNullable(stored);
   }
 
   private Set<String> publish(Configuration configuration) throws IOException {

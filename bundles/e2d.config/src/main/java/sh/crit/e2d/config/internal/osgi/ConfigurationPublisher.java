@@ -31,6 +31,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.WarningCode;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationSource;
@@ -82,6 +83,7 @@ public final class ConfigurationPublisher
   private final AddressMonitor address = new AddressMonitor(this::readdress);
   private final AddressFollower follower = new AddressFollower(this::inForce, this::advertise);
   private final ServiceRegistration<NodeAddress> nodeAddress;
+  private final MemoryKeeper memory;
   private final Poller poller;
   private final BundleContext context;
   private final BundleListener bundles = this::changed;
@@ -107,6 +109,7 @@ public final class ConfigurationPublisher
     this.source = source(context);
     this.environment = Map.copyOf(environment);
     this.declared = new DeclaredSettings(context);
+    this.memory = new MemoryKeeper(NodeMemory.ofNode(context::getProperty), this::recheck);
     this.active = new ActiveConfiguration(context, admin, this.environment, declared, loader());
     this.watch =
         source instanceof ConfigurationSource.File file
@@ -119,14 +122,18 @@ public final class ConfigurationPublisher
     context.addBundleListener(plugins);
     this.writes =
         context.registerService(SynchronousConfigurationListener.class, this::written, null);
-    List<Runnable> checks = new ArrayList<>(List.of(address::poll, this::retry));
+    List<Runnable> checks = new ArrayList<>(List.of(address::poll, this::retry, memory::poll));
     watch.ifPresent(file -> checks.add(file::poll));
     checks.add(() -> external.ifPresent(ExternalEtcdWatch::poll));
     this.poller = new Poller(interval, checks);
   }
 
   private ConfigurationLoader loader() {
-    return new ConfigurationLoader(knownTypes(context), scheme -> true);
+    ConfigurationLoader loader = new ConfigurationLoader(knownTypes(context), scheme -> true);
+    // A running node keeps its memory while another dataDir waits for a restart.
+    return NodeMemory.ofNode(context::getProperty)
+        .map(own -> loader.remembering(configured -> own))
+        .orElse(loader);
   }
 
   /** A rejected file can become valid without an edit, for example when a port is released. */
@@ -359,6 +366,7 @@ public final class ConfigurationPublisher
     rejected = !active.problems().isEmpty() && active.inForce().isPresent();
     if (active.problems().isEmpty()) {
       Configuration inForce = active.inForce().orElseThrow();
+      active.stored().ifPresent(memory::remember);
       external =
           Optional.of(
               new ExternalEtcdWatch(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
@@ -50,6 +51,8 @@ final class FlattenedConfiguration {
           Map.entry("/follow", "/snapshot/follow"),
           Map.entry("/plugins/signers", "/pluginSigners"));
 
+  private static final String UNDECIDED = "/undecided";
+
   private final Map<String, Object> texts;
 
   private FlattenedConfiguration(Map<String, Object> texts) {
@@ -59,6 +62,7 @@ final class FlattenedConfiguration {
   static Map<String, Object> of(Configuration from) {
     FlattenedConfiguration flat = new FlattenedConfiguration(new LinkedHashMap<>());
     Keys.all().forEach(key -> flat.write(path(key), from.get(key)));
+    from.undecided().forEach(key -> flat.texts.put(UNDECIDED + path(key), "true"));
     return flat.texts;
   }
 
@@ -69,7 +73,11 @@ final class FlattenedConfiguration {
    */
   static Configuration read(Map<String, Object> texts, Configuration defaults) {
     FlattenedConfiguration flat = new FlattenedConfiguration(texts);
-    return Configuration.of(key -> flat.read(path(key), typeOf(key), defaults.get(key)));
+    return Configuration.of(
+        key -> flat.read(path(key), typeOf(key), defaults.get(key)),
+        Keys.all().stream()
+            .filter(key -> texts.containsKey(UNDECIDED + path(key)))
+            .collect(Collectors.toSet()));
   }
 
   /** The type argument of the constant that declares the key. */

@@ -34,6 +34,10 @@ final class PropertyChanges {
           Pid.WEB.id() + " host", Keys.LISTEN_WEB,
           Pid.WEB.id() + " port", Keys.LISTEN_WEB);
 
+  /** Without the key, the node would keep the store that it remembers. */
+  private static final SettingChange NO_STORE =
+      new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.of("off"));
+
   private PropertyChanges() {}
 
   /**
@@ -50,9 +54,7 @@ final class PropertyChanges {
       if (expected != null && pid != Pid.SNAPSHOT) {
         throw new IllegalArgumentException("the node needs this configuration");
       }
-      return expected == null
-          ? List.of()
-          : List.of(new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.empty()));
+      return expected == null ? List.of() : List.of(NO_STORE);
     }
     List<SettingChange> changes = new ArrayList<>();
     for (Map.Entry<String, Object> property : actual.get().entrySet()) {
@@ -113,7 +115,9 @@ final class PropertyChanges {
           .toList();
     }
     String text = text(all.get(name)).orElseThrow();
-    if (key.equals(Keys.LISTEN_WEB)) {
+    if (key.equals(Keys.SNAPSHOT_FILE) && text.isBlank()) {
+      return List.of(NO_STORE);
+    } else if (key.equals(Keys.LISTEN_WEB)) {
       String host = text(all.get("host")).orElse("");
       text =
           (host.contains(":") ? "[" + host + "]" : host) + ":" + text(all.get("port")).orElse("");

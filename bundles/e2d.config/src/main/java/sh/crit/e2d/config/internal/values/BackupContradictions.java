@@ -43,7 +43,10 @@ final class BackupContradictions {
               + ", which the encryption key is derived from; set "
               + values.problems().nameOf(Keys.CA_CERT)
               + " and "
-              + caKey);
+              + caKey
+              + (values.isRemembered(Keys.SNAPSHOT_ENCRYPTION)
+                  ? ", or set snapshot.encryption to false"
+                  : ""));
     }
   }
 
@@ -133,6 +136,7 @@ final class BackupContradictions {
         configuration.get(Keys.SNAPSHOT_FILE).isEmpty() && values.isValid(Keys.SNAPSHOT_FILE);
     Keys.all().stream()
         .filter(key -> none && key.fullName().startsWith("snapshot.") && values.given(key))
+        .filter(key -> !values.isOff(key))
         .findFirst()
         .ifPresent(
             key ->

@@ -66,7 +66,7 @@ final class BackupUrl {
     Optional<Scalar> given =
         draft
             .scalar(key)
-            .filter(url -> !url.text().isEmpty())
+            .filter(url -> !url.text().isEmpty() && !values.isOff(key))
             .map(url -> new Scalar(whole(url.text()), url.origin()));
     given.ifPresent(url -> PathValues.warnOfVariable(values, url));
     given.filter(this::hasValidSettings).map(BackupUrl::withoutSettings).ifPresent(this::check);

@@ -137,6 +137,10 @@ public final class CertificateValues {
     NodeFiles files = new NodeFiles(values.get(Keys.DATA_DIR));
     Path certificate = files.pki().resolve(side + ".crt");
     if (hadPair(files, certificate)
+        || values
+            .memory()
+            .filter(memory -> new RememberedSettings(memory).issued(certificate))
+            .isPresent()
         || Files.notExists(files.member())
         || values.get(Keys.ALLOW_PLAINTEXT)) {
       return Optional.of(certificate);

@@ -1,9 +1,14 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -64,16 +69,25 @@ public final class Interpreter {
     this.values = new ValueParser(draft, problems, readers::read, environment, provided);
   }
 
-  /** The configuration. Only valid if no problems were reported. */
-  public Configuration interpret() {
+  /**
+   * The configuration. Only valid if no problems were reported.
+   *
+   * @param memory finds the memory of the node with a data directory
+   */
+  public Configuration interpret(Function<Path, NodeMemory> memory) {
     boolean companion = CompanionValues.isCompanion(values);
     if (companion) {
       new CompanionDefaults(values).offer();
     }
+    // Its mistakes are reported before those of dataDir, which the memory needs.
+    if (values.given(Keys.CLUSTER_SIZE)) {
+      values.get(Keys.CLUSTER_SIZE);
+    }
+    values.recall(memory.apply(values.get(Keys.DATA_DIR)));
     for (String prefix : ORDER) {
       Keys.all().stream().filter(key -> key.fullName().startsWith(prefix)).forEach(values::get);
     }
-    Configuration read = Configuration.of(values::get);
+    Configuration read = configuration();
     new RequiredKeys(values).check();
     new TlsContradictions(values).check(read);
     new BackupContradictions(values).check(read);
@@ -85,14 +99,22 @@ public final class Interpreter {
     network.checkPeers(read);
     fitHealthChecks();
     network.checkListeners(read);
-    return Configuration.of(values::get);
+    return configuration();
   }
 
   /** The same for a command that only reads a store, so that the rules for a node do not apply. */
   public Configuration interpretStore() {
-    Configuration read = Configuration.of(values::get);
+    Configuration read = configuration();
     new BackupContradictions(values).check(read);
     return read;
+  }
+
+  private Configuration configuration() {
+    return Configuration.of(
+        values::get,
+        Stream.<Key<?>>of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_ENCRYPTION)
+            .filter(key -> !values.given(key))
+            .collect(Collectors.toSet()));
   }
 
   /** Where each value was given, and why this machine's address was chosen when none was. */

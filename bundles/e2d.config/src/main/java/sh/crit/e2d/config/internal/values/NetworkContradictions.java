@@ -41,10 +41,10 @@ final class NetworkContradictions {
     if (sound && fixed && named > 2 && !values.given(Keys.CLUSTER_SIZE)) {
       values.warn(
           Keys.CLUSTER_SIZE,
-          "is not set, so only one of the "
+          "is not set, so the "
               + named
-              + " nodes implied by discovery.initialPeers forms the cluster, and the others are"
-              + " spares; set it to 3, 5 or 7 for a cluster that survives the loss of a node");
+              + " nodes implied by discovery.initialPeers do not bootstrap a cluster; set it to 3, 5"
+              + " or 7 for a cluster that survives the loss of a node, or to 1");
     }
     if (fixed && values.given(Keys.DISCOVERY_MATCHES) && sound) {
       values.warn(Keys.DISCOVERY_MATCHES, "has no effect without discovery.type; set the type");

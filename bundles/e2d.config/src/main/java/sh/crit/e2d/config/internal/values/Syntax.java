@@ -76,10 +76,7 @@ public record Syntax<T>(
   }
 
   static Duration duration(String text, boolean zeroAllowed) {
-    Duration duration =
-        zeroAllowed && NEVER.contains(text.toLowerCase(Locale.ROOT))
-            ? Duration.ZERO
-            : GoDuration.parse(text);
+    Duration duration = zeroAllowed && isOff(text) ? Duration.ZERO : GoDuration.parse(text);
     if (duration.isZero() && zeroAllowed) {
       return duration;
     }
@@ -110,5 +107,10 @@ public record Syntax<T>(
       case "false", "no", "off", "n", "0" -> false;
       default -> throw new IllegalArgumentException("is not a boolean; write true or false");
     };
+  }
+
+  /** Whether a text is a word such as {@code off}. */
+  static boolean isOff(String text) {
+    return NEVER.contains(text.toLowerCase(Locale.ROOT));
   }
 }

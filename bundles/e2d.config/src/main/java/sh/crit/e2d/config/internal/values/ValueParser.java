@@ -2,12 +2,12 @@ package sh.crit.e2d.config.internal.values;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
@@ -29,6 +29,7 @@ public final class ValueParser {
   private final BiFunction<ValueParser, Key<?>, Object> dependent;
   private final Map<String, String> environment;
   private final ProvidedTypes provided;
+  private Optional<NodeMemory> memory = Optional.empty();
 
   ValueParser(
       Draft draft,
@@ -58,6 +59,16 @@ public final class ValueParser {
     return parsed(key, syntax.defaultParser().apply(key.fallback()), syntax.parser());
   }
 
+  /** Adds what the node remembers to the values that have not been read yet. */
+  void recall(NodeMemory ofNode) {
+    memory = Optional.of(ofNode);
+    new RememberedSettings(ofNode).offer(draft);
+  }
+
+  Optional<NodeMemory> memory() {
+    return memory;
+  }
+
   Draft draft() {
     return draft;
   }
@@ -83,12 +94,13 @@ public final class ValueParser {
     return draft.has(key);
   }
 
+  boolean isRemembered(Key<?> key) {
+    return origin(key).source().equals(ValueOrigin.REMEMBERED);
+  }
+
   /** Whether the value of a scalar key is a word such as {@code off}. */
   boolean isOff(Key<?> key) {
-    return draft
-        .scalar(key)
-        .filter(value -> Syntax.NEVER.contains(value.text().toLowerCase(Locale.ROOT)))
-        .isPresent();
+    return draft.scalar(key).filter(value -> Syntax.isOff(value.text())).isPresent();
   }
 
   /** Replaces the value of a key that also depends on other keys. */

@@ -29,10 +29,10 @@ class BundleUpdatesOSGiTest extends PublisherFixture {
             .contains("dataDir changed from /old to " + directory + "; takes"));
     publisher.deactivate();
 
-    Files.writeString(file, "dataDir: /old\n" + more + peers);
+    Files.writeString(file, "dataDir: /old\nrequiredClusterSize: 2\n" + more + peers);
     publish();
     assertEquals(3, property(CORE, "requiredClusterSize"));
-    assertTrue(publisher.warnings().get(0).contains("requiredClusterSize: was 3 and was removed"));
+    assertTrue(publisher.warnings().get(0).contains("requiredClusterSize: 2 "));
     assertEquals(before, changes(CORE));
   }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.service.cm.Configuration;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** The publisher in a real framework with the real Config Admin. */
@@ -65,25 +66,40 @@ class ConfigurationPublisherOSGiTest extends PublisherFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "requiredClusterSize:\n"})
-  void aDeletedClusterSizeIsRejected(String line) throws Exception {
-    String peers = "discovery: {initialPeers: [\"a:1\"]}\n";
+  void aDeletedClusterSizeIsRemembered(String line) throws Exception {
+    String peers = startAsNode() + "discovery: {initialPeers: [\"a:1\"]}\n";
     write("requiredClusterSize: 3\n" + peers);
     publish();
     write(line + peers + "healthCheckTimeout: 9m\n");
-    await().atMost(PATIENCE).until(() -> !publisher.warnings().isEmpty());
+    await()
+        .atMost(PATIENCE)
+        .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
     assertEquals(3, property(CORE, "requiredClusterSize"));
-    assertEquals(300_000L, property(CORE, "healthCheckTimeoutMillis"));
-    assertTrue(
-        publisher
-            .warnings()
-            .get(0)
-            .contains(
-                "requiredClusterSize: was 3 and was removed; write requiredClusterSize: 1"
-                    + " if the cluster should have that size; rejected"),
-        publisher.warnings().toString());
 
     write("requiredClusterSize: 1\n" + peers);
     await().atMost(PATIENCE).until(() -> property(CORE, "requiredClusterSize").equals(1));
+  }
+
+  @Test
+  void whatTheNodeFindsOutDecidesAKeyThatIsNotSet() throws Exception {
+    write(startAsNode() + "discovery: {initialPeers: [\"a:1\"]}\n");
+    publish();
+    assertEquals(true, property(CORE, "sizeUndecided"));
+    new NodeMemory(directory.resolve("data"), List.of()).size().keep("5");
+    await().atMost(PATIENCE).until(() -> property(CORE, "requiredClusterSize").equals(5));
+    assertEquals(false, property(CORE, "sizeUndecided"));
+  }
+
+  @Test
+  void aPendingDataDirDoesNotMakeTheNodeForget() throws Exception {
+    String peers = "discovery: {initialPeers: [\"a:1\"]}\n";
+    write(startAsNode() + "requiredClusterSize: 3\n" + peers);
+    publish();
+    write("dataDir: " + directory.resolve("new") + "\nhealthCheckTimeout: 9m\n" + peers);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> property(CORE, "healthCheckTimeoutMillis").equals(540_000L));
+    assertEquals(3, property(CORE, "requiredClusterSize"));
   }
 
   /** Deleting the line means etcd's default, 2 GiB. */

@@ -71,6 +71,17 @@ abstract class PublisherFixture {
     admin = framework.service(ConfigurationAdmin.class);
   }
 
+  /**
+   * Restarts the framework as that of a node with a memory, and returns the line of its dataDir.
+   */
+  String startAsNode() throws Exception {
+    framework.stop();
+    startFramework(
+        frameworkProperty("e2d.config.file").value(file.toString()),
+        frameworkProperty("e2d.dataDir").value(directory.resolve("data").toString()));
+    return "dataDir: " + directory.resolve("data") + "\n";
+  }
+
   void publish() {
     publisher =
         new ConfigurationPublisher(framework.context(), admin, Map.of(), Duration.ofMillis(50));

@@ -143,7 +143,7 @@ class SettingsOSGiTest extends PublisherFixture {
           set snapshot.interval 1h              | true  | snapshot.keep.changes also changes, from 168h to 0.
           set snapshot.deltaInterval 1m         | true  | Up to 1m of writes can be lost, instead of 10s.
           set snapshot.interval 0               | true  | only on request
-          unset snapshot.file                   | true  | No backups are taken
+          set snapshot.file off                 | true  | No backups are taken
           set snapshot.keep.daily 48h           | true  | Retention is shorter (snapshot.keep.daily)
           set snapshot.deltaInterval 2s         | false | snapshot.deltaInterval is 2s.
           set etcd.flags log-level=warn         | false | etcd.flags.snapshot-count also changes, from 9 to nothing.
@@ -188,10 +188,18 @@ class SettingsOSGiTest extends PublisherFixture {
     assertRefused(
         "set zone a snapshot.interval 5",
         "snapshot.interval: 5 has no unit; write a duration such as 30s, 5m or 1h30m");
-    assertRefused(
-        "unset cluster.size",
-        "cluster.size: was 3 and was removed; write cluster.size: 1 if the cluster should have that size");
     assertEquals("", property(CORE, "zone"));
+  }
+
+  @Test
+  void anUnsetKeyKeepsWhatTheNodeHad() throws Exception {
+    start(startAsNode() + "snapshot: {file: 's3://b/e'}\n");
+
+    String answer = run("unset snapshot.file");
+
+    assertTrue(
+        answer.contains("so the node keeps s3://b/e; to change that, set it to off"), answer);
+    assertEquals("s3://b/e", property(CORE, "backupUrl"));
   }
 
   @Test

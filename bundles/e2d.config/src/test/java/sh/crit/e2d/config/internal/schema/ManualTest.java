@@ -76,7 +76,9 @@ class ManualTest {
     return row(
         code(key.fullName()),
         code(key.variables().get(0)),
-        key.fallback().isEmpty() ? key.defaultInWords() : code(key.fallback()),
+        key.fallback().isEmpty() || !key.defaultInWords().isEmpty()
+            ? key.defaultInWords()
+            : code(key.fallback()),
         key.effect() == Key.Effect.IN_TURN
             ? "rolling"
             : key.effect().name().toLowerCase(Locale.ROOT),

@@ -77,6 +77,7 @@ public record EngineConfig(
                 Duration.ofMillis(config.bootstrapTimeoutMillis()),
                 Duration.ofMillis(config.healthCheckTimeoutMillis()))
             .withOperatorRecovering(config.recovery().equals("manual"))
+            .withSizeUndecided(config.sizeUndecided())
             .withHealing(!config.healing().equals("manual"))
             .withMachine(config.zone(), config.keepVolumes())
             .withSendingBackups(!isGuarded(config) || secured)
@@ -110,6 +111,9 @@ public record EngineConfig(
 
     @AttributeDefinition(description = "1, 3, 5 or 7")
     int requiredClusterSize() default 1;
+
+    @AttributeDefinition(description = "whether cluster.size has never been set")
+    boolean sizeUndecided();
 
     @AttributeDefinition(description = "separates clusters whose nodes can reach each other")
     String clusterToken() default "e2d";

@@ -20,6 +20,7 @@ import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
@@ -35,6 +36,8 @@ import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.FileOwnerMemory;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
+import sh.crit.e2d.core.internal.state.RememberingStateStore;
+import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.gossip.Questions.Asker;
 import sh.crit.e2d.spi.notice.Loop;
@@ -57,7 +60,7 @@ final class CoreAssembly implements AutoCloseable {
   private final ApplianceService appliance;
   private volatile CoreConfig config;
 
-  CoreAssembly(CoreServices services, CoreConfig config, Runnable end) {
+  CoreAssembly(CoreServices services, CoreConfig config, List<Path> memory, Runnable end) {
     this.services = services;
     this.config = config;
     secured = services.gossip().state().secured();
@@ -77,7 +80,8 @@ final class CoreAssembly implements AutoCloseable {
             services.gossip()::sightings);
     discovery = new SelfDiscovery(providers, services.address(), this::addresses);
     selectDiscovery();
-    EngineParts parts = engineParts(store, files);
+    NodeMemory.Fact data = new NodeMemory(files.dataDir(), memory).data();
+    EngineParts parts = engineParts(new RememberingStateStore(store, data), files);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
     pods = new PodSetReader(services.orchestrator(), this::matches, scheduler::nanos);
     orders = new OrderService(parts, engine, standby, services.undeletions(), pods);
@@ -112,7 +116,7 @@ final class CoreAssembly implements AutoCloseable {
         standby::restoring);
   }
 
-  private EngineParts engineParts(FileStateStore store, NodeFiles files) {
+  private EngineParts engineParts(StateStore store, NodeFiles files) {
     return new EngineParts(
         scheduler,
         standby.process(),

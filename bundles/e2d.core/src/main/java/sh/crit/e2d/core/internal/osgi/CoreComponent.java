@@ -21,6 +21,7 @@ import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
@@ -123,7 +124,12 @@ public final class CoreComponent {
             () -> Optional.ofNullable(address.getService()),
             () -> warnings,
             () -> Optional.ofNullable(vitals.get()).map(VitalsSource::vitals).orElse(Vitals.NONE));
-    core = new CoreAssembly(services, config, () -> FrameworkStop.begin(context));
+    core =
+        new CoreAssembly(
+            services,
+            config,
+            NodeMemory.directories(context::getProperty),
+            () -> FrameworkStop.begin(context));
     core.start();
     PlatformCheck check = core::findings;
     platformCheck = context.registerService(PlatformCheck.class, check, null);

@@ -79,7 +79,9 @@ public final class ArchiveTraining {
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
       ApplianceLayout withoutPlugins = new ApplianceLayout(layout.home(), plugins);
-      new NodeRun(withoutPlugins, version).run(node, choice);
+      // The memory of this node is deleted with its directory.
+      new NodeRun(withoutPlugins, version, List.of(directory.resolve("memory")), List.of())
+          .run(node, choice);
       trainer.join();
       startAgain(
           choice, node.files(), new NamedPeers(withoutPlugins, version, node.configuration()));
@@ -112,7 +114,7 @@ public final class ArchiveTraining {
     RestartRecord record = RestartRecord.parse(Files.readString(files.etcdRestart())).orElseThrow();
     bookmark(files, record);
     CommandParser.parse(layout.commands(), List.of("run", "-c", choice.label()));
-    new DataDisks(files, layout, System.getenv()).awaited();
+    DataLocation.of(peers.configuration(), choice, layout, System.getenv()).awaited();
     new EtcdFirst(layout.home(), choice, System.getenv(), peers.configuration().network(), true)
         .start(files, peers::areOnly);
     MemberListCheck question =

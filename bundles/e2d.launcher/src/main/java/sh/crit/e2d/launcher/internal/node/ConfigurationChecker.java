@@ -28,6 +28,9 @@ public interface ConfigurationChecker {
     /** The data directory. */
     NodeFiles files();
 
+    /** Where the data was, and whether it is there now. */
+    DataLocation location();
+
     /** All values, with their types. */
     Configuration configuration();
 

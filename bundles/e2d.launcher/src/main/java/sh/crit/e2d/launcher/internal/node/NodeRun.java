@@ -1,10 +1,13 @@
 package sh.crit.e2d.launcher.internal.node;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.WarningCode;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
@@ -37,14 +41,21 @@ public final class NodeRun {
 
   private final ApplianceLayout layout;
   private final String version;
+  private final List<Path> memory;
+  private final List<String> unremembered;
 
   /**
    * Starts nothing yet.
    *
    * @param layout of the appliance
    * @param version of e2d
+   * @param memory the directories of the {@link NodeMemory}
+   * @param unremembered warnings about what could not be recorded there
    */
-  public NodeRun(ApplianceLayout layout, String version) {
+  public NodeRun(
+      ApplianceLayout layout, String version, List<Path> memory, List<String> unremembered) {
+    this.memory = memory;
+    this.unremembered = unremembered;
     this.layout = layout;
     this.version = version;
   }
@@ -145,8 +156,7 @@ public final class NodeRun {
   }
 
   /** A framework that is stopped while it starts fails in many ways. None of them is reported. */
-  private static void start(
-      FrameworkHost host, Assembly assembly, OrderlyStop stop, EtcdHeadStart etcd)
+  private void start(FrameworkHost host, Assembly assembly, OrderlyStop stop, EtcdHeadStart etcd)
       throws E2dException {
     try {
       host.start(assembly);
@@ -156,8 +166,8 @@ public final class NodeRun {
           CodedWarnings.of(
               WarningCode.JAVA_REPLACED, () -> JavaInstallation.warning().stream().toList()));
       host.register(
-          WarningSource.class, CodedWarnings.of(WarningCode.DISK_UNLISTED, DataDisks::warnings));
-      DataDisks.warnings().forEach(LOG::warn);
+          WarningSource.class, CodedWarnings.of(WarningCode.DISK_UNLISTED, () -> unremembered));
+      unremembered.forEach(LOG::warn);
       host.register(RecentLog.class, LaunchLogging.recent());
       host.register(NodeLog.class, LaunchLogging.control());
       etcd.await(stop::ending);
@@ -176,6 +186,9 @@ public final class NodeRun {
       NodeFiles files, ConfigurationChoice choice, Assembly assembly, boolean joins) {
     Map<String, String> properties = properties(layout, files, version);
     properties.put("e2d.available.bundles", String.join(",", assembly.onDemand()));
+    properties.put(
+        NodeMemory.PROPERTY,
+        memory.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
     properties.put("e2d.join.likely", String.valueOf(joins));
     choice.file().ifPresent(file -> properties.put("e2d.config.file", file.toString()));
     choice.text().ifPresent(text -> properties.put("e2d.config.text", text));

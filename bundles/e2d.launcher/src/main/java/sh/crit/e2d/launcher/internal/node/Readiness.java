@@ -105,10 +105,11 @@ public record Readiness(
   }
 
   private Assessment assessment() {
-    boolean disk = awaits(WaitingState.DISK);
-    return node.isEmpty() && (disk || awaits(WaitingState.OWN_NAME))
-        ? StartWait.assess(etcdPid != 0, disk)
-        : Triage.assess(StatusJson.read(json));
+    return codes().stream()
+        .filter(code -> node.isEmpty() && StartWait.isCode(code))
+        .findFirst()
+        .map(code -> StartWait.assess(etcdPid != 0, code))
+        .orElseGet(() -> Triage.assess(StatusJson.read(json)));
   }
 
   /** The state for people, to whom "degraded" means that clients can still write. */

@@ -9,36 +9,47 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.service.Assessment;
+import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.notice.Triage;
 
 /**
- * The wait of a node for its disks or for its own name, before anything else runs. It has no
- * control socket yet, so commands learn of the wait from the name of a thread.
+ * The wait of a node for its data or for its own name, before anything else runs. It has no control
+ * socket yet, so commands learn of the wait from the name of a thread.
  */
 public final class StartWait {
   private static final Logger LOG = LoggerFactory.getLogger(StartWait.class);
   private static final long POLL_MILLIS = 500;
 
+  private static final Map<String, Cause> CAUSES =
+      Map.of(
+          WaitingState.DISK.code(),
+          new Cause("a data disk is not mounted", "mount the disk"),
+          WaitingState.DATA_LEFT_BEHIND.code(),
+          new Cause("dataDir has changed", "move the data or set dataDir back"),
+          WaitingState.OWN_NAME.code(),
+          new Cause("its own name does not resolve", "fix DNS or /etc/hosts"));
+
+  private record Cause(String reason, String action) {}
+
   private final NodeFiles files;
-  private final DataDisks disks;
 
   /** Reads nothing yet. */
-  public StartWait(NodeFiles files, DataDisks disks) {
+  public StartWait(NodeFiles files) {
     this.files = files;
-    this.disks = disks;
   }
 
   /** What a start must wait for now, with the remedy; empty if nothing. */
   public interface Condition {
-    Optional<String> now() throws E2dException;
+    Optional<Awaited> now() throws E2dException;
   }
 
   /**
@@ -58,9 +69,9 @@ public final class StartWait {
     sign.start();
     try {
       String said = "";
-      for (Optional<String> what = awaited.now(); what.isPresent(); what = awaited.now()) {
-        if (!what.get().equals(said)) {
-          said = what.get();
+      for (Optional<Awaited> what = awaited.now(); what.isPresent(); what = awaited.now()) {
+        if (!what.get().line().equals(said)) {
+          said = what.get().line();
           say.accept("waiting for " + said);
         }
         if (over.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -86,68 +97,73 @@ public final class StartWait {
    * What a member waits for while one of its own names does not resolve. It has run with them, so
    * DNS is at fault. For a node without data such a name is a mistake of the configuration.
    */
-  public static Optional<String> ownName(ConfigurationChecker.Checked node) {
+  public static Optional<Awaited> ownName(ConfigurationChecker.Checked node) {
     return Files.exists(node.files().database())
-        ? node.unresolvedName().map(StartWait::toResolve)
+        ? node.unresolvedName().map(WaitingState.OWN_NAME::of)
         : Optional.empty();
   }
 
-  private static String toResolve(String name) {
-    return WaitingState.OWN_NAME.of(name).line();
-  }
-
-  /** The status of an appliance that waits. */
-  public Optional<Readiness> status() {
+  /**
+   * The status of an appliance that waits.
+   *
+   * @param data what the node's data location waits for
+   */
+  public Optional<Readiness> status(Supplier<Optional<Awaited>> data) {
     if (NodeProcesses.waiting(files).isEmpty()) {
       return Optional.empty();
     }
-    return disks
-        .awaited()
-        .map(disk -> waiting("a data disk is not mounted", WaitingState.DISK, disk))
+    return data.get()
         .or(
             () ->
-                Optional.of(
-                        waiting(
-                            "its own name does not resolve",
-                            WaitingState.OWN_NAME,
-                            toResolve("the host in its configuration")))
-                    .filter(any -> Files.exists(files.database())));
+                Optional.of(WaitingState.OWN_NAME.of("the host in its configuration"))
+                    .filter(any -> Files.exists(files.database())))
+        .map(this::waiting);
+  }
+
+  /** Whether a code is that of one of these waits. */
+  static boolean isCode(String code) {
+    return CAUSES.containsKey(code);
+  }
+
+  /** What ends the wait with this code. */
+  public static String action(String code) {
+    return CAUSES.get(code).action();
   }
 
   /** Triage would take the unread data for missing, and cannot know of the other members. */
-  static Assessment assess(boolean etcdRuns, boolean disk) {
+  static Assessment assess(boolean etcdRuns, String code) {
     return new Assessment(
         etcdRuns ? Triage.POSSIBLY_UNAVAILABLE : Triage.UNAVAILABLE,
         etcdRuns
             ? "unknown: e2d has not started yet, but its etcd may still serve clients"
             : "not through this node: its etcd is stopped. Other nodes may still serve clients",
         "unknown: this node has not read its data yet, and changes nothing while it waits",
-        (disk ? "mount the disk" : "fix DNS or /etc/hosts")
-            + ", and the node starts automatically");
+        action(code) + ", and the node starts automatically");
   }
 
-  private Readiness waiting(String reason, WaitingState state, String awaited) {
+  private Readiness waiting(Awaited awaited) {
+    String reason = CAUSES.get(awaited.code()).reason();
     long etcd =
         NodeProcesses.etcds(files).stream().mapToLong(ProcessHandle::pid).findAny().orElse(0);
     return new Readiness(
-        json(reason, etcd, state, awaited),
+        json(reason, etcd, awaited),
         "",
         "waiting",
         reason,
         etcd,
-        List.of(awaited),
+        List.of(awaited.line()),
         List.of());
   }
 
-  private static String json(String reason, long etcd, WaitingState state, String awaited) {
+  private static String json(String reason, long etcd, Awaited awaited) {
     JsonObject status = StatusJson.blank();
     status.addProperty("state", "waiting");
     status.addProperty("reason", reason);
     status.addProperty("etcdPid", etcd);
-    status.getAsJsonArray("waitingFor").add(awaited);
+    status.getAsJsonArray("waitingFor").add(awaited.line());
     JsonObject coded = new JsonObject();
-    coded.addProperty("code", state.code());
-    coded.addProperty("message", awaited);
+    coded.addProperty("code", awaited.code());
+    coded.addProperty("message", awaited.line());
     status.getAsJsonArray("codedWaits").add(coded);
     return status.toString();
   }

@@ -24,7 +24,7 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 public final class Starter {
   private final ApplianceLayout layout;
   private final NodeFiles files;
-  private final DataDisks disks;
+  private final DataLocation location;
   private final Consumer<String> say;
   private final ControlClient client;
 
@@ -32,26 +32,25 @@ public final class Starter {
    * Starts nothing yet.
    *
    * @param layout of the appliance
-   * @param files of the node
    * @param say receives what the start waits for, one line each
    */
-  public Starter(ApplianceLayout layout, NodeFiles files, DataDisks disks, Consumer<String> say) {
-    this.disks = disks;
+  public Starter(ApplianceLayout layout, ConfigurationChecker.Checked node, Consumer<String> say) {
+    this.location = node.location();
     this.layout = layout;
-    this.files = files;
+    this.files = node.files();
     this.say = say;
     this.client = new ControlClient(files);
   }
 
   /** The status of an appliance that already runs. */
   public Optional<Readiness> alreadyRunning() throws E2dException {
-    return Readiness.ask(client).or(new StartWait(files, disks)::status);
+    return Readiness.ask(client).or(() -> new StartWait(files).status(location::awaited));
   }
 
   /**
    * Starts the appliance.
    *
-   * @param late whether its disk is not mounted yet, so that nothing may be written there
+   * @param late whether its data is not in place yet, so that nothing may be written there
    * @return the state that it reached
    * @throws E2dException if the appliance exited, with its last output and its exit code
    */

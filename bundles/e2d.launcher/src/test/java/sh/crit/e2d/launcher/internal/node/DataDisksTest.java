@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.machine.NodeMemory;
 
 /** The tables are files of the test. */
 class DataDisksTest {
@@ -40,7 +41,7 @@ class DataDisksTest {
     files = new NodeFiles(Files.createDirectory(dir.resolve("data")));
     Path mounted = Files.writeString(dir.resolve("mountinfo"), ROOT);
     mounts = new Mounts(dir.resolve("fstab"), List.of(), mounted, List.of());
-    disks = new DataDisks(files, mounts, () -> List.of(dir.resolve("run")));
+    disks = new DataDisks(new NodeMemory(files.dataDir(), List.of(dir.resolve("run"))), mounts);
   }
 
   private void mount(Path place) throws IOException {
@@ -62,7 +63,7 @@ class DataDisksTest {
     Files.writeString(mounts.table(), "/dev/sdb " + place + " xfs\n");
     BlockingQueue<String> said = new LinkedBlockingQueue<>();
     FutureTask<Boolean> waiting =
-        new FutureTask<>(() -> new StartWait(files, disks).await(disks::awaited, said::add));
+        new FutureTask<>(() -> new StartWait(files).await(disks::awaited, said::add));
     new Thread(waiting).start();
 
     assertEquals(
@@ -88,7 +89,7 @@ class DataDisksTest {
     assertEquals(Optional.empty(), disks.awaited());
 
     Files.writeString(mounts.mounted(), ROOT);
-    assertTrue(disks.awaited().orElseThrow().contains("delete " + dir.resolve("run")));
+    assertTrue(disks.awaited().orElseThrow().line().contains("run rm " + dir.resolve("run")));
 
     writeData();
     assertEquals(Optional.empty(), disks.awaited());
@@ -114,18 +115,19 @@ class DataDisksTest {
     Path disk = dir.resolve("disk");
     Path unwritable = Files.createFile(dir.resolve("file"));
     List<Path> directories = new ArrayList<>(List.of(unwritable, disk.resolve("home")));
-    disks = new DataDisks(new NodeFiles(disk.resolve("data")), mounts, () -> directories);
-    assertEquals(Optional.empty(), disks.writeNote());
+    disks = new DataDisks(new NodeMemory(disk.resolve("data"), directories), mounts);
+    assertEquals(Optional.empty(), disks.remember());
 
     mount(disk);
-    assertTrue(disks.writeNote().orElseThrow().contains("the disk at " + disk));
+    assertTrue(disks.remember().orElseThrow().contains("the disk at " + disk));
 
     Files.writeString(mounts.table(), ListedDisk.line(disk));
-    assertEquals(Optional.empty(), disks.writeNote());
+    assertEquals(Optional.empty(), disks.remember());
 
     Files.delete(mounts.table());
     directories.add(dir.resolve("service"));
-    assertEquals(Optional.empty(), disks.writeNote());
+    disks = new DataDisks(new NodeMemory(disk.resolve("data"), directories), mounts);
+    assertEquals(Optional.empty(), disks.remember());
     assertTrue(Files.exists(dir.resolve("service")));
   }
 }

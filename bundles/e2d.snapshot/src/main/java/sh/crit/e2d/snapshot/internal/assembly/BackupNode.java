@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
+import sh.crit.e2d.snapshot.internal.service.FolderCheck;
 import sh.crit.e2d.snapshot.internal.service.FollowerBackups;
 import sh.crit.e2d.snapshot.internal.service.SnapshotService;
 import sh.crit.e2d.snapshot.internal.service.StandbyStores;
@@ -152,6 +153,16 @@ public final class BackupNode implements CodedWarnings {
             this::tidy,
             timing)
         .start(this::schedule);
+  }
+
+  /** Starts to watch a directory store, whose disk may go away. Its requests are not counted. */
+  public void watchFolder() {
+    if (store.settings.isFolder()) {
+      FolderCheck check =
+          new FolderCheck(store.known.url(), store.parts.stores(), store.known.status());
+      stops.add(check::close);
+      check.start();
+    }
   }
 
   private void tidy() {

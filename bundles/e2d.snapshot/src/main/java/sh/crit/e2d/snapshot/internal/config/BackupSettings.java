@@ -9,6 +9,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -47,7 +48,8 @@ public record BackupSettings(
     boolean companion,
     Path database,
     Optional<String> restoreFrom,
-    FileSettings controlPlane) {
+    FileSettings controlPlane,
+    InheritedEncryption inheritance) {
 
   /** The lowest levels, to leave the processor to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
@@ -89,15 +91,18 @@ public record BackupSettings(
         companion,
         database,
         restoreFrom,
-        FileSettings.OFF);
+        FileSettings.OFF,
+        InheritedEncryption.DECIDED);
   }
 
   /**
    * Converts the properties of Config Admin.
    *
+   * @param memory empty for a command that runs without a node
    * @throws E2dException BAD_CONFIGURATION with the name of the invalid key
    */
-  public static BackupSettings of(SnapshotConfig config) throws E2dException {
+  public static BackupSettings of(SnapshotConfig config, Optional<NodeMemory> memory)
+      throws E2dException {
     Optional<Path> caKey = Optional.of(config.caKey()).filter(f -> !f.isEmpty()).map(Path::of);
     if (config.encryption() && caKey.isEmpty()) {
       throw wrong("snapshot.encryption", "true", "needs caKey, the key for encryption");
@@ -131,7 +136,10 @@ public record BackupSettings(
         config.companion(),
         config.database().isEmpty() ? files.database() : Path.of(config.database()),
         Optional.of(config.restoreFrom()).filter(url -> !url.isEmpty()),
-        controlPlane(config));
+        controlPlane(config),
+        new InheritedEncryption(
+            memory.filter(any -> config.encryptionUndecided()).map(NodeMemory::encryption),
+            caKey.isPresent()));
   }
 
   private static FileSettings controlPlane(SnapshotConfig config) throws E2dException {
@@ -231,6 +239,9 @@ public record BackupSettings(
 
     @AttributeDefinition(description = "whether backups are encrypted; needs caKey")
     boolean encryption();
+
+    @AttributeDefinition(description = "whether snapshot.encryption is left to the data's backups")
+    boolean encryptionUndecided();
 
     @AttributeDefinition(
         description = "sealed, or e2d for backups that the Go version of e2d can restore")

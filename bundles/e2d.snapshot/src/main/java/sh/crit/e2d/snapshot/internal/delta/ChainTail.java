@@ -14,6 +14,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.snapshot.Replication;
@@ -36,6 +37,7 @@ public final class ChainTail implements Replication.Tail {
   private final InstantSource clock;
   private final ChunkStore chunks;
   private final History history;
+  private final InheritedEncryption inheritance;
   private Optional<Chunk> last = Optional.empty();
 
   /** The backup whose chain is read, and the newest one. Changes of users are noted beside them. */
@@ -47,7 +49,12 @@ public final class ChainTail implements Replication.Tail {
   private volatile Optional<E2dException> awaited = Optional.empty();
 
   public ChainTail(
-      Catalog.Opening opening, ChunkStore chunks, History history, InstantSource clock) {
+      Catalog.Opening opening,
+      ChunkStore chunks,
+      History history,
+      InheritedEncryption inheritance,
+      InstantSource clock) {
+    this.inheritance = inheritance;
     this.clock = clock;
     this.opening = opening;
     this.chunks = chunks;
@@ -232,6 +239,7 @@ public final class ChainTail implements Replication.Tail {
           catalog.store().url(chunk.object()),
           "belongs to another chain, or is not encrypted");
     }
+    inheritance.requireInForce(catalog.url(), chunk.sealed());
     if (chunk.head().to() > revision || (chunk.head().to() == revision && last.isEmpty())) {
       last = Optional.of(chunk);
       behind =

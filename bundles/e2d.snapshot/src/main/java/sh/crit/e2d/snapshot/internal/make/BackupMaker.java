@@ -119,6 +119,7 @@ public final class BackupMaker {
    */
   public Made make(Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
       throws E2dException {
+    writer.requireForm(catalog, before);
     EtcdCluster.MemberStatus source = member.status();
     majority.requireUncontradicted(source.memberId());
 

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChainBarrier;
@@ -21,6 +22,12 @@ import sh.crit.e2d.spi.storage.Upload;
 record BackupWriter(BackupSettings settings, BackupEncoder backup) {
   Optional<String> keyId() throws E2dException {
     return backup.keyId(settings.form(), settings.caKey());
+  }
+
+  /** Refuses to continue encrypted backups in the clear, unless the configuration says so. */
+  void requireForm(Catalog catalog, Listing listing) throws E2dException {
+    boolean wasEncrypted = listing.best().flatMap(Entry::seal).isPresent();
+    settings.inheritance().requireInForce(catalog.url(), wasEncrypted);
   }
 
   String object(Catalog catalog, String id) {

@@ -42,6 +42,7 @@ public record FileBackup(
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
       throws E2dException {
+    writer().requireForm(catalog, listing);
     MemberRemains.Applied at = member.applied();
     StoreOwner.Marker marker = () -> RestoreMarker.of(settings.files(), member.records());
     Origin state =
@@ -88,7 +89,7 @@ public record FileBackup(
 
   private void store(Catalog catalog, MemberRemains member, Origin origin) throws E2dException {
     String id = BackupObjectNames.id(clock.instant(), origin.revision(), random.getAsInt());
-    BackupWriter writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
+    BackupWriter writer = writer();
     String object = writer.object(catalog, id);
     try {
       Report report = writer.upload(catalog, object, member::snapshot, FileBackup::log);
@@ -101,6 +102,10 @@ public record FileBackup(
       catalog.giveUp(id, object);
       throw e;
     }
+  }
+
+  private BackupWriter writer() {
+    return new BackupWriter(settings, new BackupEncoder(cipher, cores));
   }
 
   private BackupReader reader() {

@@ -24,6 +24,7 @@ import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings.SnapshotConfig;
@@ -80,7 +81,7 @@ public final class SnapshotComponent {
     this.context = context;
     node =
         new BackupNode(
-            BackupSettings.of(config),
+            BackupSettings.of(config, NodeMemory.ofNode(context::getProperty)),
             new NodeParts(
                 stores,
                 cluster,
@@ -99,6 +100,7 @@ public final class SnapshotComponent {
     node.traffic().include(() -> peers.ask(sightings(), status()));
     node.excuseOthersWhile(this::isUpgrading);
     node.start();
+    node.watchFolder();
   }
 
   @Reference(

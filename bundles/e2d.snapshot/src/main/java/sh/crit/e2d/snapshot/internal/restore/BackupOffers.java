@@ -83,7 +83,7 @@ public final class BackupOffers implements Backups {
     this.fetcher = fetcher;
     this.marks = marks;
     this.points = points;
-    PlainBackups plain = new PlainBackups(encrypted);
+    PlainBackups plain = new PlainBackups(encrypted, known.inheritance());
     this.chooser = new StateChooser(known, points, plain, followed);
     this.reader = new StateReader(fetcher, plain);
   }

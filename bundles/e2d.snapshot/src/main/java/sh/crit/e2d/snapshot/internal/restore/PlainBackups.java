@@ -5,25 +5,33 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
  * Refuses plain backups if encryption is configured, until the operator releases one: anybody who
- * can write to the store could choose the cluster's content with one. Safe for several threads.
+ * can write to the store could choose the cluster's content with one. If it is not configured, an
+ * encrypted backup passes its encryption on. Safe for several threads.
  */
 final class PlainBackups {
   private final boolean encrypted;
+  private final InheritedEncryption inheritance;
   private volatile Optional<String> withheld = Optional.empty();
   private volatile Optional<String> refused = Optional.empty();
   private volatile String released = "";
 
-  PlainBackups(boolean encrypted) {
+  PlainBackups(boolean encrypted, InheritedEncryption inheritance) {
+    this.inheritance = inheritance;
     this.encrypted = encrypted;
   }
 
   /** Checks a backup that is about to be offered. */
   void beforeOffer(Store store, Entry entry) throws E2dException {
+    // Turning encryption on restarts this service, which should happen before the restore begins.
+    if (entry.seal().isPresent()) {
+      inheritance.inherit();
+    }
     boolean lacks = isRequired(entry) && BackupReader.inspect(store, entry).seal().isEmpty();
     withheld = lacks ? Optional.of(entry.id()) : Optional.empty();
     if (lacks) {
@@ -33,6 +41,9 @@ final class PlainBackups {
 
   /** Checks an inspected backup that is asked for by its ID, which may have been replaced since. */
   void beforeReading(Store store, Entry inspected) throws E2dException {
+    if (inspected.seal().isPresent()) {
+      inheritance.inherit();
+    }
     if (isRequired(inspected) && inspected.seal().isEmpty()) {
       refused = Optional.of(inspected.id());
       throw notEncrypted(store, inspected);

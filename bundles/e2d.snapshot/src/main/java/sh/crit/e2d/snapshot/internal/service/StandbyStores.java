@@ -151,6 +151,7 @@ public final class StandbyStores implements Replication {
 
   @Override
   public Tail tail(String url, History history) {
-    return new ChainTail(known.apply(url)::open, chunks, history, InstantSource.system());
+    return new ChainTail(
+        known.apply(url)::open, chunks, history, settings.inheritance(), InstantSource.system());
   }
 }

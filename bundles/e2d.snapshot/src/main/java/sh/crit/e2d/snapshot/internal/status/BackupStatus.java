@@ -89,6 +89,7 @@ public final class BackupStatus {
     PUBLISHING(WarningCode.BACKUP_MAINTENANCE, ""),
     WRONG_DATA(WarningCode.BACKUP_UNUSABLE, ""),
     OWNERSHIP(WarningCode.STORE_CONFLICT, ""),
+    FOLDER(WarningCode.STORE_UNREADABLE, "the backup store is unavailable: "),
     READING(WarningCode.STORE_UNREADABLE, "this node cannot read the backups: ");
 
     private final WarningCode code;
@@ -207,8 +208,10 @@ public final class BackupStatus {
   public synchronized Snapshots.State state(Instant now, boolean progressing) {
     String problem = problem(has(Topic.OWNERSHIP) ? Topic.OWNERSHIP : Topic.BACKUP);
     String why = problem.isEmpty() && !progressing && late(now) ? overdue() : problem;
-    if (why.isEmpty() && !problem(Topic.CHANGES).isEmpty()) {
-      why = Topic.CHANGES.begins + problem(Topic.CHANGES);
+    for (Topic topic : List.of(Topic.CHANGES, Topic.FOLDER)) {
+      if (why.isEmpty() && has(topic)) {
+        why = topic.begins + problem(topic);
+      }
     }
     return new Snapshots.State(
         url,
@@ -278,6 +281,7 @@ public final class BackupStatus {
   private boolean isToldElsewhere(Topic topic) {
     return switch (topic) {
       case READING -> !problem(Topic.BACKUP).isEmpty();
+      case FOLDER -> has(Topic.BACKUP) || has(Topic.CHANGES) || has(Topic.READING);
       case LEASES ->
           !problem(Topic.BACKUP).isEmpty()
               || !problem(Topic.CHANGES).isEmpty()

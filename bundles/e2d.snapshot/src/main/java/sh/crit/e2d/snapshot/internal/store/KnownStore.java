@@ -9,6 +9,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 
 /**
@@ -24,6 +25,7 @@ public record KnownStore(
     UsedStores used,
     BackupStatus status,
     boolean encrypted,
+    InheritedEncryption inheritance,
     InstantSource clock) {
   public static KnownStore of(
       String url, Stores stores, BackupSettings settings, InstantSource clock) {
@@ -37,11 +39,12 @@ public record KnownStore(
         used,
         status,
         settings.form().encrypted(),
+        settings.inheritance(),
         clock);
   }
 
   public KnownStore seenFrom(Supplier<Viewpoint> other) {
-    return new KnownStore(url, stores, cache, other, used, status, encrypted, clock);
+    return new KnownStore(url, stores, cache, other, used, status, encrypted, inheritance, clock);
   }
 
   public Catalog open() throws E2dException {

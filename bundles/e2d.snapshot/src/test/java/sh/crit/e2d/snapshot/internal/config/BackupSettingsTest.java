@@ -28,6 +28,7 @@ class BackupSettingsTest {
               "clientUrl", "http://127.0.0.1:2379"));
 
   BackupSettingsTest() {
+    values.put("encryptionUndecided", false);
     values.putAll(Map.of("compression", "gzip", "format", "sealed", "encryption", false));
     values.putAll(
         Map.of("intervalMillis", 300_000L, "drillIntervalMillis", 0L, "deltaIntervalMillis", 0L));
@@ -42,7 +43,8 @@ class BackupSettingsTest {
                 SnapshotConfig.class.getClassLoader(),
                 new Class<?>[] {SnapshotConfig.class},
                 (proxy, method, arguments) ->
-                    values.getOrDefault(method.getName(), method.getDefaultValue())));
+                    values.getOrDefault(method.getName(), method.getDefaultValue())),
+        Optional.empty());
   }
 
   private void refused(String key, Object value, String message) {

@@ -27,6 +27,7 @@ import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.delta.Chain;
 import sh.crit.e2d.snapshot.internal.delta.ChainCopy;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
@@ -279,7 +280,9 @@ class MergedChainTest {
     Replication.History history = ChainTail.history(chain(store()).base());
     overtaken(
         store -> {
-          ChainTail tail = new ChainTail(() -> catalog(store), chunks, history, world.timing);
+          ChainTail tail =
+              new ChainTail(
+                  () -> catalog(store), chunks, history, InheritedEncryption.DECIDED, world.timing);
           for (long at = base.revision(); at < world.etcd.revision; ) {
             List<Revision> next = tail.after(at, at == base.revision()).orElseThrow().revisions();
             assertTrue(next.get(0).number() <= at + 1);

@@ -19,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.delta.ChainTail;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
@@ -235,7 +236,7 @@ class RecorderBackupTest {
 
   private ChainTail tail() throws E2dException {
     Replication.History history = ChainTail.history(open().listing().best().orElseThrow());
-    return new ChainTail(this::open, chunks, history, world.timing);
+    return new ChainTail(this::open, chunks, history, InheritedEncryption.DECIDED, world.timing);
   }
 
   /** Returns the end of a chain that a backup has just overtaken. */

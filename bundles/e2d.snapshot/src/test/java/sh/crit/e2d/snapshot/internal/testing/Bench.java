@@ -19,6 +19,7 @@ import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -125,7 +126,8 @@ public final class Bench {
         companion,
         new NodeFiles(scratch).database(),
         restoreFrom,
-        controlPlane);
+        controlPlane,
+        InheritedEncryption.DECIDED);
   }
 
   /** Creates a node in its state after a start. */

@@ -3,10 +3,14 @@ package sh.crit.e2d.storage.file.internal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.ObjectUrl;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -15,9 +19,18 @@ import sh.crit.e2d.spi.storage.Store;
 /** Serves {@code file:///path/of/the/newest}. */
 @Component(property = StorageProvider.SCHEMES_PROPERTY + "=file")
 public final class FileStorage implements StorageProvider {
+  private final StoreDisk disk;
+
   /** Used by the framework. */
   @Activate
-  public FileStorage() {}
+  public FileStorage(BundleContext context) {
+    this.disk = new StoreDisk(Mounts.OF_MACHINE, NodeMemory.ofNode(context::getProperty));
+  }
+
+  /** A storage that belongs to no node, and so remembers no disks. */
+  public FileStorage() {
+    this.disk = new StoreDisk(Mounts.OF_MACHINE, Optional.empty());
+  }
 
   @Override
   public boolean accepts(String url) {
@@ -33,7 +46,7 @@ public final class FileStorage implements StorageProvider {
       throw refused(url, "must name a file, or a directory that ends in a slash");
     }
     ObjectNames.check(name.toString());
-    return new FileStore(file.getParent(), name.toString());
+    return new FileStore(file.getParent(), name.toString(), disk);
   }
 
   private static Path path(String url) throws E2dException {

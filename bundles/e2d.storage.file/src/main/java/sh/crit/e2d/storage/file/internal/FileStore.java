@@ -25,8 +25,6 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.common.machine.ListedDisk;
-import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.ObjectLink;
 import sh.crit.e2d.spi.storage.ObjectNames;
@@ -41,18 +39,16 @@ final class FileStore implements Store {
 
   private final Path root;
   private final String newest;
-  private final Mounts mounts;
+  private final StoreDisk disk;
   private final Set<FileUpload> uploads = ConcurrentHashMap.newKeySet();
-  private volatile boolean found;
 
-  FileStore(Path root, String newest) {
-    this(root, newest, Mounts.OF_MACHINE);
-  }
+  /** The identity of the directory when its disk was last checked; empty until it exists. */
+  private volatile Optional<Object> found = Optional.empty();
 
-  FileStore(Path root, String newest, Mounts mounts) {
+  FileStore(Path root, String newest, StoreDisk disk) {
     this.root = root;
     this.newest = newest;
-    this.mounts = mounts;
+    this.disk = disk;
   }
 
   @Override
@@ -72,42 +68,54 @@ final class FileStore implements Store {
   }
 
   /**
-   * Checks the directory. Before the first write it does not exist, and the store is empty. A disk
-   * that is not mounted must not look the same.
+   * Checks the directory. Before the first write it does not exist, and the store is empty. If its
+   * disk is not mounted, the store is unavailable, whatever lies under the mount point.
    */
   private void requireRoot() throws E2dException {
-    boolean there = Files.isDirectory(root);
-    if (there && found) {
+    Optional<Object> there = identity();
+    if (there.isPresent() && there.equals(found)) {
       return;
     }
-    Optional<Path> disk = mounts.missingAbove(root.resolve(newest)).map(ListedDisk::place);
-    if (there && (disk.isEmpty() || !entries(root).isEmpty())) {
-      found = true;
+    Optional<String> missing = disk.missing(root, newest);
+    if (missing.isPresent()) {
+      throw unavailable(missing.get());
+    }
+    if (there.isPresent()) {
+      disk.remember(root);
+      found = there;
       return;
     }
     requireSearchable();
     Path above = root.getParent();
-    if (found
-        || disk.isPresent()
+    if (found.isPresent()
         || Files.exists(root, LinkOption.NOFOLLOW_LINKS)
         || !Files.isWritable(above)
-        || mounts.looksUnmounted(above)) {
-      if (!there && Files.isDirectory(root)) {
+        || disk.mounts().looksUnmounted(above)) {
+      if (Files.isDirectory(root)) {
         // The first writer has made it meanwhile.
         requireRoot();
         return;
       }
-      throw new E2dException(
-          ErrorCode.STORAGE_UNUSABLE,
-          "storage.file",
-          root.toString(),
-          url(newest)
-              + ": "
-              + (there ? root + " is empty" : whyNoRoot())
-              + disk.map(place -> "; mount the disk of " + place)
-                  .orElse(
-                      "; mount the disk that it is on, or create it with the backups that it had"));
+      throw unavailable(
+          whyNoRoot()
+              + "; mount the disk that it is on, or create it with the backups that it had");
     }
+  }
+
+  /** The device and inode of the directory, which change when its disk is unmounted. */
+  private Optional<Object> identity() {
+    try {
+      return Optional.of(Files.readAttributes(root, BasicFileAttributes.class))
+          .filter(BasicFileAttributes::isDirectory)
+          .map(BasicFileAttributes::fileKey);
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private E2dException unavailable(String why) {
+    return new E2dException(
+        ErrorCode.STORAGE_UNUSABLE, "storage.file", root.toString(), url(newest) + ": " + why);
   }
 
   /** A directory that e2d may not enter would look like a missing disk. */

@@ -10,13 +10,17 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
@@ -45,7 +49,9 @@ class MountsTest {
     return new FileStore(
         root,
         "newest",
-        new Mounts(table, List.of(dir.resolve("units")), mounted, List.of(dir.resolve("mnt"))));
+        new StoreDisk(
+            new Mounts(table, List.of(dir.resolve("units")), mounted, List.of(dir.resolve("mnt"))),
+            Optional.of(new NodeMemory(dir.resolve("data"), List.of(dir.resolve("run"))))));
   }
 
   private static void assertRefused(String words, FileStore store) {
@@ -65,14 +71,53 @@ class MountsTest {
     Files.writeString(table, "UUID=1 / ext4\nnas:/b  " + place + "  nfs noauto 0 0\n");
     Path link = Files.createSymbolicLink(dir.resolve("link"), disk);
 
-    assertRefused("e2d; mount the disk of " + disk, store(disk.resolve("e2d")));
-    assertRefused("e2d; mount the disk of " + disk, store(link.resolve("e2d")));
-    assertRefused(disk + " is empty; mount the disk of " + disk, store(disk));
+    for (Path root : List.of(disk.resolve("e2d"), link.resolve("e2d"), disk)) {
+      assertRefused(notMounted(disk, table), store(root));
+    }
 
     mount();
     for (Path root : List.of(disk.resolve("e2d"), link.resolve("e2d"), disk)) {
       assertEquals(List.of(), store(root).list(""));
     }
+  }
+
+  private static String notMounted(Path place, Path listedIn) {
+    return "the disk at %s is not mounted; mount it, or if it is permanently lost, remove it from %s"
+        .formatted(place, listedIn);
+  }
+
+  @Test
+  void leftoversUnderTheMountPointAreNotTheStore() throws Exception {
+    Files.writeString(table, ListedDisk.line(disk));
+    Files.writeString(disk.resolve("newest"), "old");
+    assertRefused(notMounted(disk, table), store(disk));
+  }
+
+  @Test
+  void anOpenStoreNoticesThatItsDiskIsGone() throws Exception {
+    Files.writeString(table, ListedDisk.line(disk));
+    mount();
+    FileStore store = store(disk);
+    store.list("");
+    Files.move(disk, dir.resolve("unmounted"));
+    Files.writeString(Files.createDirectory(disk).resolve("newest"), "old");
+    Files.writeString(mounted, ROOT);
+    assertRefused(notMounted(disk, table), store);
+  }
+
+  @Test
+  void aDiskThatNoTableListsIsRememberedUntilThePrintedCommand() throws Exception {
+    Files.writeString(disk.resolve("newest"), "old");
+    mount();
+    store(disk).list("");
+    Files.writeString(mounted, ROOT);
+    FileTree.delete(dir.resolve("data"));
+
+    String message = assertThrows(E2dException.class, () -> store(disk).list("")).getMessage();
+    assertTrue(message.contains("the backups were on a disk at " + disk), message);
+    String command = message.replaceFirst(".* run ", "");
+    assertEquals(0, new ProcessBuilder("sh", "-c", command).start().waitFor());
+    assertEquals(1, store(disk).list("").size());
   }
 
   @Test
@@ -81,7 +126,8 @@ class MountsTest {
     Files.writeString(
         dir.resolve("units/backups.mount"), "[Mount]\nWhat=nas:/b\nWhere=" + place + "\n");
 
-    assertRefused("mount the disk of " + place, store(place.resolve("e2d")));
+    assertRefused(
+        notMounted(place, dir.resolve("units/backups.mount")), store(place.resolve("e2d")));
   }
 
   /** A script mounts it, and no table lists it. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +124,13 @@ public final class ChaosCluster implements AutoCloseable {
   void publish() {
     fleet.publish();
     all.forEach(node -> configure(node, settings, fleet.settings(node)));
+  }
+
+  /** Writes the configurations without these keys, until the next change of a key. */
+  public void omit(List<String> keys) {
+    Map<String, String> rest = new LinkedHashMap<>(settings);
+    rest.keySet().removeAll(keys);
+    all.forEach(node -> configure(node, rest, fleet.settings(node)));
   }
 
   private static void configure(ChaosNode node, Map<String, String> keys, String discovery) {

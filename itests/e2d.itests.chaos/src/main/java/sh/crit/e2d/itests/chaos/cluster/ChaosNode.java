@@ -141,6 +141,7 @@ public final class ChaosNode implements AutoCloseable {
   /** Becomes another machine, which has the data and the name only with the volume. */
   void renew(boolean withVolume) {
     replacements++;
+    Trees.delete(config().resolveSibling("." + config().getFileName() + ".memory"));
     if (!withVolume) {
       wipe();
       name = machineId();

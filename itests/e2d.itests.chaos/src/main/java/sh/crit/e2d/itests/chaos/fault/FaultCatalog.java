@@ -64,6 +64,7 @@ public final class FaultCatalog {
           fault("upgrade-and-loss", ALONE, Losses::upgradeAndTotalLoss),
           fault("intruder", ALONE, Intrusion::play),
           fault("wrong-flag", ALONE, Scenarios::wrongFlag),
+          fault("omitted-keys", ALONE, Scenarios::omittedKeys),
           fault("stalled-store", ALONE, StoreFaults::stalled, ROOT),
           fault("filling-disk", ALONE, StoreFaults::fillingDisk),
           fault("second-group", ALONE, SecondClusters::group),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
@@ -50,6 +51,29 @@ final class Scenarios {
         });
     scene.begun();
     scene.within(30, "the status still names it", isNamed);
+  }
+
+  /** A template drops the keys that a node remembers, and then the power fails. */
+  static void omittedKeys(Scene scene) {
+    ChaosCluster cluster = scene.cluster();
+    List<String> keys = List.of("cluster.size", "snapshot.file", "snapshot.encryption");
+    Supplier<List<String>> values =
+        () ->
+            cluster.known().stream()
+                .flatMap(node -> keys.stream().map(key -> node.e2d("config", "get", key).output()))
+                .toList();
+    List<String> before = values.get();
+    scene.atEnd(() -> cluster.omit(List.of()));
+    cluster.omit(keys);
+    scene.excuses().explainOutage();
+    scene.step(
+        "all killed, and started without " + keys,
+        () -> {
+          cluster.powerOff();
+          cluster.known().forEach(ChaosNode::run);
+        });
+    scene.begun();
+    scene.within(30, "all nodes have their values", () -> values.get().equals(before));
   }
 
   static void resetEach(Scene scene) {

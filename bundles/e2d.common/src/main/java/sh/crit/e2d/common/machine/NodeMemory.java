@@ -1,0 +1,207 @@
+package sh.crit.e2d.common.machine;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.text.ShellQuoting;
+
+/**
+ * What a node had, so that a missing key, an empty directory or an unmounted disk does not weaken
+ * it. Only an explicit value or a command changes a fact.
+ *
+ * <p>Each fact is a small file with up to two copies. The copy in the data directory moves with the
+ * data, and survives a new installation of e2d. The copy outside survives the loss of the data.
+ * Every call reads the files again, so the launcher and the bundles share no other state.
+ *
+ * @param dataDir absolute and normalized
+ * @param directories where the copy outside may be, the preferred one first
+ */
+public record NodeMemory(Path dataDir, List<Path> directories) {
+  /** The framework property that passes the directories to the bundles. */
+  public static final String PROPERTY = "e2d.memory";
+
+  public NodeMemory {
+    directories = directories.stream().filter(each -> !each.startsWith(dataDir)).toList();
+  }
+
+  /** The memory of the node in a framework with these properties; empty if no node runs there. */
+  public static Optional<NodeMemory> ofNode(UnaryOperator<String> properties) {
+    return Optional.ofNullable(properties.apply("e2d.dataDir"))
+        .map(dataDir -> new NodeMemory(Path.of(dataDir), directories(properties)));
+  }
+
+  /** The directories that {@link #PROPERTY} lists. */
+  public static List<Path> directories(UnaryOperator<String> properties) {
+    return Optional.ofNullable(properties.apply(PROPERTY)).stream()
+        .flatMap(text -> Stream.of(text.split(File.pathSeparator)))
+        .map(Path::of)
+        .toList();
+  }
+
+  /** The last {@code cluster.size} that was given, or taken from the other nodes. */
+  public Fact size() {
+    return ofData("size", false);
+  }
+
+  /** Present if the data has been in encrypted backups. */
+  public Fact encryption() {
+    return ofData("encryption", false);
+  }
+
+  /**
+   * The last {@code snapshot.file} with its settings. A clone must not write to its original's
+   * store, so another machine does not recall it.
+   */
+  public Fact store() {
+    return ofData("store", true);
+  }
+
+  /** The names of the certificate files that the node issues to itself, one in each line. */
+  public Fact certificates() {
+    return outside("certificates-" + digest(dataDir), false);
+  }
+
+  /** Present while the node should have member data. A machine image does not pass it on. */
+  public Fact data() {
+    return outside("data-" + digest(dataDir), true);
+  }
+
+  /** The mount points of the data, in the form of fstab. */
+  public Fact dataDisks() {
+    return outside("disks-" + digest(dataDir), false);
+  }
+
+  /** The mount point of a directory store, in the form of fstab. */
+  public Fact storeDisk(Path store) {
+    return ofData("store-disk-" + digest(store), false);
+  }
+
+  /** The data directory of the last start of a node, which its configuration identifies. */
+  public Fact lastDataDir(String node) {
+    return outside("data-dir-" + digest(node), false);
+  }
+
+  /** Takes over the settings of the previous data directory, if they were not moved with it. */
+  public void continueFrom(Path previous) throws IOException {
+    NodeMemory before = new NodeMemory(previous, directories);
+    for (Function<NodeMemory, Fact> setting :
+        List.<Function<NodeMemory, Fact>>of(
+            NodeMemory::size, NodeMemory::encryption, NodeMemory::store)) {
+      Optional<String> value = setting.apply(before).recall();
+      if (value.isPresent() && setting.apply(this).recall().isEmpty()) {
+        setting.apply(this).keep(value.get());
+      }
+    }
+  }
+
+  private Fact ofData(String name, boolean ofMachine) {
+    Path inside = dataDir.resolve("e2d").resolve("memory").resolve(name);
+    return new Fact(Optional.of(inside), places(name + "-" + digest(dataDir)), ofMachine);
+  }
+
+  private Fact outside(String name, boolean ofMachine) {
+    return new Fact(Optional.empty(), places(name), ofMachine);
+  }
+
+  private List<Path> places(String name) {
+    return directories.stream().map(directory -> directory.resolve(name)).toList();
+  }
+
+  private static String digest(Object subject) {
+    return Integer.toHexString(subject.toString().hashCode());
+  }
+
+  /**
+   * One thing that the node remembers.
+   *
+   * @param inside the copy in the data directory
+   * @param outside the places of the other copy, of which the first writable one is used
+   * @param ofMachine whether it counts only on the machine that wrote it
+   */
+  public record Fact(Optional<Path> inside, List<Path> outside, boolean ofMachine) {
+
+    /** The files that have the fact now. */
+    public List<Path> copies() {
+      return Stream.concat(inside.stream(), outside.stream()).filter(Files::isReadable).toList();
+    }
+
+    /** Empty if no copy can be read. */
+    public Optional<String> recall() {
+      return copies().stream().flatMap(copy -> read(copy).stream()).findFirst();
+    }
+
+    private Optional<String> read(Path copy) {
+      try {
+        String text = Files.readString(copy);
+        String header = header();
+        return text.startsWith(header)
+            ? Optional.of(text.substring(header.length()).stripTrailing())
+            : Optional.empty();
+      } catch (IOException e) {
+        return Optional.empty();
+      }
+    }
+
+    private String header() throws IOException {
+      return ofMachine ? StartConditions.machine() + "\n" : "";
+    }
+
+    /**
+     * Stores the fact durably. A copy that has it already keeps its modification time.
+     *
+     * @throws IOException if no copy can be written
+     */
+    public void keep(String text) throws IOException {
+      List<IOException> failures = new ArrayList<>();
+      boolean kept = inside.isPresent() && write(inside.get(), text, failures);
+      boolean keptOutside = false;
+      for (Path place : outside) {
+        if (keptOutside) {
+          // An earlier copy in another place must not outlive this one.
+          place.toFile().delete();
+        } else {
+          keptOutside = write(place, text, failures);
+        }
+      }
+      if (!kept && !keptOutside && !failures.isEmpty()) {
+        throw failures.get(0);
+      }
+    }
+
+    private boolean write(Path copy, String text, List<IOException> failures) {
+      try {
+        if (!read(copy).equals(Optional.of(text.stripTrailing()))) {
+          DurableFile.replace(copy, header() + text.stripTrailing() + "\n");
+        }
+        return true;
+      } catch (IOException e) {
+        failures.add(e);
+        return false;
+      }
+    }
+
+    /** Deletes all copies durably. */
+    public void forget() throws IOException {
+      for (Path copy : copies()) {
+        Files.deleteIfExists(copy);
+        DurableFile.sync(copy.getParent());
+      }
+    }
+
+    /** The command with which an operator makes the node forget the fact. */
+    public String commandToForget() {
+      return copies().stream()
+          .map(copy -> ShellQuoting.word(copy.toString()))
+          .collect(Collectors.joining(" ", "rm ", ""));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package sh.crit.e2d.config.internal.values;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.machine.NodeMemory;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.LoadResult;
+import sh.crit.e2d.config.Setting;
+import sh.crit.e2d.config.ValueOrigin;
+import sh.crit.e2d.config.internal.model.Draft;
+import sh.crit.e2d.config.internal.model.GivenValue;
+
+/**
+ * The keys whose default would weaken a node that had a value for them. A remembered value enters
+ * the draft like a written one, so it is checked, and shows its source.
+ */
+public record RememberedSettings(NodeMemory memory) {
+  /** The keys that keep their value when they are left out. */
+  public static final List<Key<?>> KEYS =
+      List.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_ENCRYPTION);
+
+  /** Without its settings, an S3 URL would lead to another server. */
+  private static final List<Key<?>> OF_STORE =
+      Stream.concat(Stream.of(Keys.SNAPSHOT_FILE), BackupUrl.S3_KEYS.stream()).toList();
+
+  /** Adds the remembered values of the keys that the draft lacks. */
+  void offer(Draft draft) {
+    memory.size().recall().ifPresent(size -> offer(draft, Keys.CLUSTER_SIZE, size));
+    if (!hasUrl(draft)) {
+      memory.store().recall().stream().flatMap(String::lines).forEach(line -> offer(draft, line));
+    }
+    boolean hasStore =
+        hasUrl(draft) && !Syntax.isOff(draft.scalar(Keys.SNAPSHOT_FILE).orElseThrow().text());
+    if (hasStore && memory.encryption().recall().isPresent()) {
+      offer(draft, Keys.SNAPSHOT_ENCRYPTION, "true");
+    }
+  }
+
+  /** A template with an empty variable has left the key out too. */
+  private static boolean hasUrl(Draft draft) {
+    return draft.scalar(Keys.SNAPSHOT_FILE).filter(url -> !url.text().isEmpty()).isPresent();
+  }
+
+  private static void offer(Draft draft, String line) {
+    for (Key<?> key : OF_STORE) {
+      if (line.startsWith(key + "=")) {
+        offer(draft, key, line.split("=", 2)[1]);
+      }
+    }
+  }
+
+  private static void offer(Draft draft, Key<?> key, String text) {
+    if (draft.scalar(key).filter(given -> !given.text().isEmpty()).isEmpty()) {
+      ValueOrigin origin = new ValueOrigin(ValueOrigin.REMEMBERED, 0, key.fullName());
+      draft.set(key, new GivenValue.Scalar(text, origin));
+    }
+  }
+
+  /** Records the values of an accepted configuration. A key that it lacks changes nothing. */
+  public void keep(LoadResult.Loaded loaded) throws IOException {
+    Configuration read = loaded.configuration();
+    keep(memory.certificates(), issued(read));
+    if (loaded.given().containsKey(Keys.CLUSTER_SIZE)) {
+      memory.size().keep(Setting.text(read.get(Keys.CLUSTER_SIZE)));
+    }
+    if (loaded.given().containsKey(Keys.SNAPSHOT_ENCRYPTION)) {
+      keep(
+          memory.encryption(),
+          Optional.of("true").filter(any -> read.get(Keys.SNAPSHOT_ENCRYPTION)));
+    }
+    if (loaded.given().containsKey(Keys.SNAPSHOT_FILE)) {
+      keep(memory.store(), read.get(Keys.SNAPSHOT_FILE).map(any -> store(loaded)));
+    }
+  }
+
+  /** Whether the node has issued a certificate to itself, even if all its files are lost. */
+  boolean issued(Path certificate) {
+    return memory.certificates().recall().stream()
+        .flatMap(String::lines)
+        .anyMatch(certificate.getFileName().toString()::equals);
+  }
+
+  private static Optional<String> issued(Configuration read) {
+    return Stream.of(Keys.SERVER_CERT, Keys.PEER_CERT)
+        .flatMap(key -> read.get(key).stream())
+        .filter(file -> file.startsWith(new NodeFiles(read.dataDir()).pki()))
+        .map(file -> file.getFileName().toString())
+        .reduce((one, other) -> one + "\n" + other);
+  }
+
+  private static void keep(NodeMemory.Fact fact, Optional<String> value) throws IOException {
+    if (value.isPresent()) {
+      fact.keep(value.get());
+    } else {
+      fact.forget();
+    }
+  }
+
+  private static String store(LoadResult.Loaded loaded) {
+    return OF_STORE.stream()
+        .filter(loaded.given()::containsKey)
+        .map(key -> key + "=" + Setting.text(loaded.configuration().get(key)))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Says that a key has its remembered value, and how to change that. */
+  public static String describe(LoadResult.Loaded loaded, Key<?> key) {
+    String other =
+        Map.<Key<?>, String>of(Keys.SNAPSHOT_FILE, "off", Keys.SNAPSHOT_ENCRYPTION, "false")
+            .getOrDefault(key, "another value");
+    return "%s is not set, so the node keeps %s; to change that, set it to %s"
+        .formatted(key, Setting.of(loaded, key).value(), other);
+  }
+}

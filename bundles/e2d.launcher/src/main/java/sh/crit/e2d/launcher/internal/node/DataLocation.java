@@ -1,0 +1,190 @@
+package sh.crit.e2d.launcher.internal.node;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.common.machine.NodeMemory;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+
+/**
+ * Checks that a node's data is where the node will look for it. If a disk is not mounted, or the
+ * data is still in the previous {@code dataDir}, the node starts nothing and writes nothing.
+ */
+public final class DataLocation {
+  /** systemd creates this directory for the service, whose home is its data directory. */
+  private static final Path OF_SERVICE = Path.of("/var/lib/e2d-disks");
+
+  private final NodeMemory memory;
+  private final NodeFiles files;
+  private final Mounts mounts;
+  private final List<NodeMemory.Fact> lastDataDirs;
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param identities the names under which the node remembers its data directory
+   */
+  DataLocation(NodeMemory memory, Mounts mounts, List<String> identities) {
+    this.memory = memory;
+    this.files = new NodeFiles(memory.dataDir());
+    this.mounts = mounts;
+    this.lastDataDirs = identities.stream().map(memory::lastDataDir).toList();
+  }
+
+  /**
+   * A file configures one node. With variables or standard input, several nodes can share a source,
+   * and differ in the address of their peer port.
+   */
+  public static DataLocation of(
+      Configuration configuration,
+      ConfigurationChoice choice,
+      ApplianceLayout layout,
+      Map<String, String> environment) {
+    List<String> identities = new ArrayList<>();
+    identities.add(
+        choice.label() + " " + configuration.network().peer().listenUrl().split("//")[1]);
+    if (choice.file().isPresent() && !environment.containsKey("E2D_DATA_DIR")) {
+      identities.add(choice.label());
+    }
+    return new DataLocation(
+        new NodeMemory(
+            configuration.dataDir(), memoryDirectories(choice.file(), layout, environment)),
+        Mounts.OF_MACHINE,
+        identities);
+  }
+
+  /**
+   * Where the {@link NodeMemory} has its copy outside the data directory, the preferred place
+   * first. Beside the configuration, it survives a new installation, and is deleted with a trial's
+   * folder.
+   */
+  public static List<Path> memoryDirectories(
+      Optional<Path> configuration, ApplianceLayout layout, Map<String, String> environment) {
+    List<Path> all = new ArrayList<>(LastConfiguration.directories(layout, environment));
+    if (Files.isDirectory(OF_SERVICE)) {
+      all.add(1, OF_SERVICE);
+    }
+    configuration.ifPresent(
+        file -> all.add(0, file.resolveSibling("." + file.getFileName() + ".memory")));
+    return all;
+  }
+
+  /** The memory of the node. */
+  public NodeMemory memory() {
+    return memory;
+  }
+
+  /** What a start must wait for, with the remedy; empty if nothing. */
+  public Optional<Awaited> awaited() {
+    return new DataDisks(memory, mounts)
+        .awaited()
+        .or(() -> lastDataDirs.stream().flatMap(fact -> leftBehind(fact).stream()).findFirst());
+  }
+
+  private Optional<Awaited> leftBehind(NodeMemory.Fact lastDataDir) {
+    return previous(lastDataDir)
+        .filter(this::hasDataLeft)
+        .map(
+            previous ->
+                WaitingState.DATA_LEFT_BEHIND.of(
+                    previous.dataDir(),
+                    files.dataDir(),
+                    Files.exists(files.database()) ? "other data or an incomplete copy" : "no data",
+                    commandToForget()));
+  }
+
+  private String commandToForget() {
+    List<Path> all = lastDataDirs.stream().flatMap(fact -> fact.copies().stream()).toList();
+    return new NodeMemory.Fact(Optional.empty(), all, false).commandToForget();
+  }
+
+  private Optional<NodeFiles> previous(NodeMemory.Fact lastDataDir) {
+    return lastDataDir
+        .recall()
+        .map(path -> new NodeFiles(Path.of(path)))
+        .filter(previous -> !previous.equals(files));
+  }
+
+  /** A disk that is not mounted may have the data too. */
+  private boolean hasDataLeft(NodeFiles previous) {
+    if (Files.exists(previous.database())) {
+      return !isCopyOf(previous);
+    }
+    NodeMemory there = new NodeMemory(previous.dataDir(), memory.directories());
+    return Files.notExists(files.database()) && new DataDisks(there, mounts).awaited().isPresent();
+  }
+
+  /**
+   * Whether a copy is complete, and was made after the last write. A waiting node must not start
+   * while the operator is still copying.
+   */
+  private boolean isCopyOf(NodeFiles previous) {
+    try (Stream<Path> all = Files.walk(previous.member(), FileVisitOption.FOLLOW_LINKS)) {
+      return Stream.concat(all, Stream.of(previous.state()))
+          .filter(Files::isRegularFile)
+          .allMatch(
+              original ->
+                  isCopyOf(
+                      original.toFile(),
+                      files.dataDir().resolve(previous.dataDir().relativize(original)).toFile()));
+    } catch (IOException | UncheckedIOException e) {
+      return false;
+    }
+  }
+
+  /** Compares whole seconds, which is all that tar and some file systems keep. */
+  private static boolean isCopyOf(File original, File copy) {
+    return copy.length() == original.length()
+        && TimeUnit.MILLISECONDS.toSeconds(copy.lastModified())
+            >= TimeUnit.MILLISECONDS.toSeconds(original.lastModified());
+  }
+
+  /**
+   * The previous data directory, if its etcd has outlived e2d. It stays in force until the node is
+   * stopped, so that an update of e2d does not leave that etcd without supervision.
+   */
+  public Optional<Path> stillServing() {
+    return lastDataDirs.stream()
+        .flatMap(fact -> previous(fact).stream())
+        .filter(previous -> !NodeProcesses.etcds(previous).isEmpty())
+        .map(NodeFiles::dataDir)
+        .findFirst();
+  }
+
+  /** Records the directory and its disks, and returns a warning if that was not possible. */
+  public Optional<String> remember() {
+    Optional<String> warning = new DataDisks(memory, mounts).remember();
+    try {
+      for (NodeMemory.Fact fact : lastDataDirs) {
+        Optional<NodeFiles> previous = previous(fact);
+        if (previous.isPresent()) {
+          memory.continueFrom(previous.get().dataDir());
+        }
+        fact.keep(files.dataDir().toString());
+      }
+    } catch (IOException e) {
+      return warning.or(
+          () ->
+              Optional.of(
+                  "e2d cannot record where its data is (%s), so it would not notice a change of dataDir or an emptied directory; set XDG_STATE_HOME to a writable directory"
+                      .formatted(FileErrors.fileAndReason(e))));
+    }
+    return warning;
+  }
+}

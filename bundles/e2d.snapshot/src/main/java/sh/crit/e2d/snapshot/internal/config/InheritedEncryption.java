@@ -1,0 +1,68 @@
+package sh.crit.e2d.snapshot.internal.config;
+
+import java.io.IOException;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.NodeMemory;
+
+/**
+ * Keeps data that was in an encrypted backup from being stored in the clear while {@code
+ * snapshot.encryption} is not set. This bundle only records the fact. The configuration then turns
+ * encryption on within seconds, and nothing is stored meanwhile. Any thread.
+ *
+ * @param fact empty if the key has a value, or if this process stores no backups
+ * @param hasKey whether {@code tls.caKey} is set
+ */
+public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey) {
+  /** For a node that follows its setting. */
+  public static final InheritedEncryption DECIDED = new InheritedEncryption(Optional.empty(), true);
+
+  private static final String OPERATION = "snapshot.encryption";
+
+  /** Records that the node's data is, or is about to be, that of an encrypted backup. */
+  public void inherit() throws E2dException {
+    if (fact.isEmpty() || !hasKey) {
+      return;
+    }
+    try {
+      synchronized (InheritedEncryption.class) {
+        fact.get().keep("true");
+      }
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          OPERATION,
+          "",
+          "this node cannot record that its backups must be encrypted: %s; set snapshot.encryption"
+              .formatted(FileErrors.fileAndReason(e)),
+          e);
+    }
+  }
+
+  /**
+   * Checks that this node may store data in its present form.
+   *
+   * @param wasEncrypted whether the data is known to be in an encrypted backup at this URL
+   */
+  public void requireInForce(String url, boolean wasEncrypted) throws E2dException {
+    if (fact.isEmpty() || (!wasEncrypted && fact.get().recall().isEmpty())) {
+      return;
+    }
+    if (!hasKey) {
+      throw new E2dException(
+          ErrorCode.BAD_CONFIGURATION,
+          OPERATION,
+          url,
+          url
+              + ": has encrypted backups, but this node has no tls.caKey; set that key, or set snapshot.encryption to false");
+    }
+    inherit();
+    throw new E2dException(
+        ErrorCode.REFUSED_FOR_NOW,
+        OPERATION,
+        url,
+        url + ": the data was in encrypted backups, so this node is turning encryption on");
+  }
+}
