@@ -149,12 +149,13 @@ final class MoveCases {
     Path store =
         Files.createDirectories(cluster.kubelet.volume("moved").orElseThrow().resolve("etcd"));
     Path volume = cluster.kubelet.volume("data-" + release.name + "-0").orElseThrow();
-    Files.copy(volume.resolve("final.db"), store.resolve("etcd.snapshot"));
+    Files.copy(volume.resolve("final.db"), store.resolve("final.db"));
     release.helm("uninstall", "--keep-history");
 
     HelmRelease next = new HelmRelease(cluster, "next-etcd");
     next.install(
         "tls.plainClients=true,auth.rootPassword=secret,backup.existingClaim=moved,"
+            + "backup.restoreFrom=file:///backups/etcd/final.db,"
             + "backup.url=file:///backups/etcd/etcd.snapshot,service.name="
             + release.name);
     next.awaitSettled();
