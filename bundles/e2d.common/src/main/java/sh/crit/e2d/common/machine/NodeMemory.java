@@ -90,15 +90,19 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return outside("data-dir-" + digest(node), false);
   }
 
-  /** Takes over the settings of the previous data directory, if they were not moved with it. */
+  /** Takes over what the node had in its previous data directory, unless that was moved with it. */
   public void continueFrom(Path previous) throws IOException {
     NodeMemory before = new NodeMemory(previous, directories);
-    for (Function<NodeMemory, Fact> setting :
+    for (Function<NodeMemory, Fact> fact :
         List.<Function<NodeMemory, Fact>>of(
-            NodeMemory::size, NodeMemory::encryption, NodeMemory::store)) {
-      Optional<String> value = setting.apply(before).recall();
-      if (value.isPresent() && setting.apply(this).recall().isEmpty()) {
-        setting.apply(this).keep(value.get());
+            NodeMemory::size,
+            NodeMemory::encryption,
+            NodeMemory::store,
+            NodeMemory::certificates,
+            NodeMemory::data)) {
+      Optional<String> value = fact.apply(before).recall();
+      if (value.isPresent() && fact.apply(this).recall().isEmpty()) {
+        fact.apply(this).keep(value.get());
       }
     }
   }

@@ -54,7 +54,9 @@ record ChangeReport(
 
     boolean isNewStore() {
       boolean url = key.equals(Keys.SNAPSHOT_FILE.fullName()) && !value.isEmpty();
-      return (url || key.equals(Keys.S3_ENDPOINT.fullName())) && effect.equals("now");
+      return (url || key.equals(Keys.S3_ENDPOINT.fullName()))
+          && effect.equals("now")
+          && !value.equals(previous);
     }
   }
 

@@ -199,6 +199,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
     assertTrue(
         answer.contains("so the node keeps s3://b/e; to change that, set it to off"), answer);
+    assertFalse(answer.contains("the new store"), answer);
     assertEquals("s3://b/e", property(CORE, "backupUrl"));
   }
 

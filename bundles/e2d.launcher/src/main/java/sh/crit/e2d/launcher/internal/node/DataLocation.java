@@ -19,6 +19,7 @@ import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
@@ -57,8 +58,8 @@ public final class DataLocation {
       ApplianceLayout layout,
       Map<String, String> environment) {
     List<String> identities = new ArrayList<>();
-    identities.add(
-        choice.label() + " " + configuration.network().peer().listenUrl().split("//")[1]);
+    Listener peer = configuration.network().peer();
+    identities.add(choice.label() + " " + peer.bindHost() + ":" + peer.port());
     if (choice.file().isPresent() && !environment.containsKey("E2D_DATA_DIR")) {
       identities.add(choice.label());
     }

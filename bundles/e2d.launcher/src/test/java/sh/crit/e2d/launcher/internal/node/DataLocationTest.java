@@ -94,6 +94,15 @@ class DataLocationTest {
     assertTrue(at("old", "node").awaited().isPresent());
   }
 
+  /** The node then joins, restores or waits, but does not bootstrap. */
+  @Test
+  void remembersThatItHadDataIfThatWasMovedToTheWrongPlace() throws IOException {
+    at("old", "node").memory().data().keep("data");
+    Files.move(dir.resolve("old"), dir.resolve("elsewhere"));
+    at("new", "node").remember();
+    assertTrue(at("new", "node").memory().data().recall().isPresent());
+  }
+
   @Test
   void waitsForTheOldDirectorysDisk() throws IOException {
     Files.move(dir.resolve("old"), dir.resolve("disk"));
