@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.assembly;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
@@ -103,8 +104,10 @@ final class WritingParts {
   }
 
   private UsersCheck users() {
+    // Only the elected companion checks, because its question adds an entry to etcd's log.
+    BooleanSupplier isOnDuty = () -> store.role == BackupRole.NODE || duty.leads();
     return new UsersCheck(
-        settings, known::open, member, store.parts.restore(), duty, queue, timing);
+        settings, known::open, member, store.parts.restore(), duty, isOnDuty, queue, timing);
   }
 
   private StoreOwner owner() {

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -37,6 +38,7 @@ public final class UsersCheck implements AutoCloseable {
   private final OwnMember member;
   private final EtcdRestore files;
   private final BackupDuty duty;
+  private final BooleanSupplier isOnDuty;
   private final BackupQueue queue;
   private final Timing timing;
   private final Loop loop = new Loop("the check of users and roles", Loop.UNLIMITED, LOG::error);
@@ -50,6 +52,7 @@ public final class UsersCheck implements AutoCloseable {
       OwnMember member,
       EtcdRestore files,
       BackupDuty duty,
+      BooleanSupplier isOnDuty,
       BackupQueue queue,
       Timing timing) {
     this.settings = settings;
@@ -57,6 +60,7 @@ public final class UsersCheck implements AutoCloseable {
     this.member = member;
     this.files = files;
     this.duty = duty;
+    this.isOnDuty = isOnDuty;
     this.queue = queue;
     this.timing = timing;
   }
@@ -71,8 +75,7 @@ public final class UsersCheck implements AutoCloseable {
   }
 
   private Duration tick() {
-    // Only the elected companion checks, because its question adds an entry to etcd's log.
-    if (!settings.companion() || duty.leads()) {
+    if (isOnDuty.getAsBoolean()) {
       check();
     }
     return TICK;
