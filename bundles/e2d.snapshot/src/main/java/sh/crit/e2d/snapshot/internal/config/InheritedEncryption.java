@@ -41,13 +41,18 @@ public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey
     }
   }
 
+  /** Whether the data must be encrypted, although the configuration does not say so yet. */
+  public boolean isDue(boolean wasEncrypted) {
+    return fact.isPresent() && (wasEncrypted || fact.get().recall().isPresent());
+  }
+
   /**
    * Checks that this node may store data in its present form.
    *
    * @param wasEncrypted whether the data is known to be in an encrypted backup at this URL
    */
   public void requireInForce(String url, boolean wasEncrypted) throws E2dException {
-    if (fact.isEmpty() || (!wasEncrypted && fact.get().recall().isEmpty())) {
+    if (!isDue(wasEncrypted)) {
       return;
     }
     if (!hasKey) {

@@ -83,7 +83,7 @@ public final class BackupMaker {
     this.member = majority.member();
     this.majority = majority;
     this.points = points;
-    this.writer = new BackupWriter(settings, new BackupEncoder(cipher, cores));
+    this.writer = new BackupWriter(settings, settings.form(), new BackupEncoder(cipher, cores));
     this.reader = new BackupReader(cipher, settings.caKey());
     this.publisher = new Publisher(reader, this::marker, clock);
     this.history = placement.history();

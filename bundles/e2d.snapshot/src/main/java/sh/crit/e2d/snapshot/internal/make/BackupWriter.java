@@ -18,20 +18,25 @@ import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Upload;
 
-/** Writes the objects of a backup in the configured form. */
-record BackupWriter(BackupSettings settings, BackupEncoder backup) {
+/** Writes the objects of a backup in one form. */
+record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder backup) {
   Optional<String> keyId() throws E2dException {
-    return backup.keyId(settings.form(), settings.caKey());
+    return backup.keyId(form, settings.caKey());
   }
 
   /** Refuses to continue encrypted backups in the clear, unless the configuration says so. */
   void requireForm(Catalog catalog, Listing listing) throws E2dException {
-    boolean wasEncrypted = listing.best().flatMap(Entry::seal).isPresent();
-    settings.inheritance().requireInForce(catalog.url(), wasEncrypted);
+    if (!form.encrypted()) {
+      settings.inheritance().requireInForce(catalog.url(), isEncrypted(listing));
+    }
+  }
+
+  static boolean isEncrypted(Listing listing) {
+    return listing.best().flatMap(Entry::seal).isPresent();
   }
 
   String object(Catalog catalog, String id) {
-    return catalog.names().folder() + id + suffix(settings.form());
+    return catalog.names().folder() + id + suffix(form);
   }
 
   void add(Catalog catalog, Entry entry) throws E2dException {
@@ -47,7 +52,6 @@ record BackupWriter(BackupSettings settings, BackupEncoder backup) {
       Failures.Attempt<EtcdContent.Snapshot> from,
       Consumer<String> progress)
       throws E2dException {
-    BackupFormat form = settings.form();
     try (EtcdContent.Snapshot source = from.run();
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);

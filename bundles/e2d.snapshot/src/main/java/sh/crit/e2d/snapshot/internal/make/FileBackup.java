@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.owner.BackupPlacement;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.MemberRemains;
@@ -42,7 +43,8 @@ public record FileBackup(
    */
   void make(Catalog catalog, Listing listing, MemberRemains member, String node)
       throws E2dException {
-    writer().requireForm(catalog, listing);
+    BackupWriter writer = writer(listing);
+    writer.requireForm(catalog, listing);
     MemberRemains.Applied at = member.applied();
     StoreOwner.Marker marker = () -> RestoreMarker.of(settings.files(), member.records());
     Origin state =
@@ -65,7 +67,7 @@ public record FileBackup(
     Origin origin =
         state.on(held.isPresent() ? held.get() : first(catalog, listing, state, marker));
     UsersNote.beforeBackup(catalog, listing, origin);
-    store(catalog, member, origin.madeBy(placement.history().source()));
+    store(catalog, writer, member, origin.madeBy(placement.history().source()));
     try {
       new Publisher(reader(), marker, clock)
           .publish(catalog, false, FileBackup::log)
@@ -87,9 +89,9 @@ public record FileBackup(
         : NextTimeline.begin(listing, state, false, marker);
   }
 
-  private void store(Catalog catalog, MemberRemains member, Origin origin) throws E2dException {
+  private void store(Catalog catalog, BackupWriter writer, MemberRemains member, Origin origin)
+      throws E2dException {
     String id = BackupObjectNames.id(clock.instant(), origin.revision(), random.getAsInt());
-    BackupWriter writer = writer();
     String object = writer.object(catalog, id);
     try {
       Report report = writer.upload(catalog, object, member::snapshot, FileBackup::log);
@@ -104,8 +106,14 @@ public record FileBackup(
     }
   }
 
-  private BackupWriter writer() {
-    return new BackupWriter(settings, new BackupEncoder(cipher, cores));
+  /** A node that stops cannot wait until the configuration has turned encryption on. */
+  private BackupWriter writer(Listing listing) {
+    BackupFormat form = settings.form();
+    if (settings.caKey().isPresent()
+        && settings.inheritance().isDue(BackupWriter.isEncrypted(listing))) {
+      form = new BackupFormat(form.family(), true, form.packing());
+    }
+    return new BackupWriter(settings, form, new BackupEncoder(cipher, cores));
   }
 
   private BackupReader reader() {
