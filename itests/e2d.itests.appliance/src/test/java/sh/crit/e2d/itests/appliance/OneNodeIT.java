@@ -215,7 +215,7 @@ class OneNodeIT {
     node.configure("name: solo\ndiscovery: {initialPeers: " + peers + "}");
     for (Commands.Result said :
         List.of(node.bin("e2d", "config", "validate"), node.start(), node.ask("status"))) {
-      assertTrue((said.out() + said.err()).contains("the others are spares"), said.toString());
+      assertTrue((said.out() + said.err()).contains("do not bootstrap a cluster"), said.toString());
     }
     node.configure("name: solo");
     JsonObject second = node.awaitServing(1);

@@ -127,7 +127,7 @@ public final class NoClusterRules {
     if (context.memory().hadData() && BackupChoice.kind(context) != BackupState.Kind.HOLDS) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(
-              "this node was a member, but its data directory is empty now, and there is no backup; its cluster may still run on other nodes",
+              "this node has lost the data of a cluster that may still run on other nodes: its data directory is empty, and there is no backup",
               WaitingState.LOST_DATA.of());
     }
     return Tenures.awaitListing(context)
