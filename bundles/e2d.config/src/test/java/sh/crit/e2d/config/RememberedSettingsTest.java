@@ -113,7 +113,17 @@ class RememberedSettingsTest {
     String problem = load("", List.of()).problems().toString();
     assertTrue(problem.contains("remembered by this node: snapshot.encryption"), problem);
     assertTrue(problem.contains("or set snapshot.encryption to false"), problem);
-    assertEquals(List.of(), load("", List.of("snapshot.encryption: false")).problems());
+  }
+
+  @Test
+  void anEmptyNodeThatHasUsedTlsNeedsACommandToGoWithout() throws Exception {
+    start(GIVEN);
+    List<String> plain = List.of("snapshot.encryption: false");
+    String problem = load("", plain).problems().get(0).message();
+    assertTrue(problem.startsWith("is not set, but this node has used TLS"), problem);
+    String command = problem.replaceFirst(".* run ", "");
+    assertEquals(0, new ProcessBuilder("sh", "-c", command).start().waitFor());
+    assertEquals(List.of(), load("", plain).problems());
   }
 
   @Test

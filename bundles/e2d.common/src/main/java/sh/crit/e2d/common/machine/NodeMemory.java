@@ -65,7 +65,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return ofData("store", true);
   }
 
-  /** The names of the certificate files that the node issues to itself, one in each line. */
+  /** Present if the node's etcd has used TLS. It names the certificates that the node issues. */
   public Fact certificates() {
     return outside("certificates-" + digest(dataDir), false);
   }

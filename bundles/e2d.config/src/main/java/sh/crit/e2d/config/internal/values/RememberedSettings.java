@@ -67,7 +67,9 @@ public record RememberedSettings(NodeMemory memory) {
   /** Records the values of an accepted configuration. A key that it lacks changes nothing. */
   public void keep(LoadResult.Loaded loaded) throws IOException {
     Configuration read = loaded.configuration();
-    keep(memory.certificates(), issued(read));
+    if (read.get(Keys.SERVER_CERT).isPresent() && !read.isCompanion()) {
+      memory.certificates().keep(issued(read));
+    }
     if (loaded.given().containsKey(Keys.CLUSTER_SIZE)) {
       memory.size().keep(Setting.text(read.get(Keys.CLUSTER_SIZE)));
     }
@@ -88,12 +90,12 @@ public record RememberedSettings(NodeMemory memory) {
         .anyMatch(certificate.getFileName().toString()::equals);
   }
 
-  private static Optional<String> issued(Configuration read) {
+  private static String issued(Configuration read) {
     return Stream.of(Keys.SERVER_CERT, Keys.PEER_CERT)
         .flatMap(key -> read.get(key).stream())
         .filter(file -> file.startsWith(new NodeFiles(read.dataDir()).pki()))
         .map(file -> file.getFileName().toString())
-        .reduce((one, other) -> one + "\n" + other);
+        .collect(Collectors.joining("\n"));
   }
 
   private static void keep(NodeMemory.Fact fact, Optional<String> value) throws IOException {

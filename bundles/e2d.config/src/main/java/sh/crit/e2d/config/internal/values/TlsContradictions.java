@@ -1,6 +1,9 @@
 package sh.crit.e2d.config.internal.values;
 
+import java.nio.file.Files;
 import java.util.stream.Stream;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Keys;
@@ -17,6 +20,20 @@ final class TlsContradictions {
     plaintext(configuration);
     page(configuration);
     halfSecured(configuration);
+    values.memory().ifPresent(memory -> lostTls(configuration, memory.certificates()));
+  }
+
+  /** A member's own data demands TLS. An empty node would restore it, and serve it to anybody. */
+  private void lostTls(Configuration configuration, NodeMemory.Fact used) {
+    if (!values.given(Keys.CA_CERT)
+        && !configuration.isCompanion()
+        && Files.notExists(new NodeFiles(configuration.dataDir()).member())
+        && used.recall().isPresent()) {
+      values.refuse(
+          Keys.CA_CERT,
+          "is not set, but this node has used TLS; set it again, or to serve without TLS, run "
+              + used.commandToForget());
+    }
   }
 
   /**

@@ -58,12 +58,14 @@ public final class FollowedBackups implements Backups {
 
   /**
    * The store that a cluster follows which begins now; empty if it is no standby. Its own record
-   * outranks the configuration, which a takeover and the way back leave as it is.
+   * outranks the configuration, which a takeover and the way back leave as it is. A standby whose
+   * configuration has lost the key must not come back as a second primary.
    */
   public static Optional<String> source(StandbyParts parts) throws E2dException {
     Succession own = ownRecord(parts);
-    boolean ordered = own.stage() == Stage.FOLLOWING && own.id() != 0;
-    String url = ordered ? own.successor() : parts.node().follow();
+    boolean recorded =
+        own.stage() == Stage.FOLLOWING && (own.id() != 0 || parts.node().follow().isEmpty());
+    String url = recorded ? own.successor() : parts.node().follow();
     if (url.isEmpty() || (own.stage() == Stage.PRIMARY && !own.owner().isEmpty())) {
       return Optional.empty();
     }
