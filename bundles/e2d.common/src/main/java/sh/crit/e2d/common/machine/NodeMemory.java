@@ -29,6 +29,9 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
   /** The framework property that passes the directories to the bundles. */
   public static final String PROPERTY = "e2d.memory";
 
+  /** A memory that has no facts, and cannot store any. */
+  public static final NodeMemory NONE = new NodeMemory(Path.of("/dev/null"), List.of());
+
   public NodeMemory {
     directories = directories.stream().filter(each -> !each.startsWith(dataDir)).toList();
   }

@@ -15,6 +15,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationSource;
@@ -66,7 +67,11 @@ final class HandoverState {
     if (left == null || !framework.equals(left.get(FRAMEWORK))) {
       return Optional.empty();
     }
-    Configuration defaults = loader.load(new ConfigurationSource.None(), Map.of()).configuration();
+    Configuration defaults =
+        loader
+            .remembering(dataDir -> NodeMemory.NONE)
+            .load(new ConfigurationSource.None(), Map.of())
+            .configuration();
     return Optional.of(FlattenedConfiguration.read(FrameworkUtil.asMap(left), defaults));
   }
 

@@ -36,6 +36,18 @@ class BundleUpdatesOSGiTest extends PublisherFixture {
     assertEquals(before, changes(CORE));
   }
 
+  /** The remembered size is not valid together with the default discovery. */
+  @Test
+  void updateOfTheBundleWorksOnANodeWithAMemory() throws Exception {
+    Files.writeString(
+        file, startAsNode() + "requiredClusterSize: 3\ndiscovery: {initialPeers: [\"a:1\"]}\n");
+    publish();
+    publisher.deactivate();
+    publish();
+    assertEquals(3, property(CORE, "requiredClusterSize"));
+    assertEquals(List.of(), publisher.warnings());
+  }
+
   @Test
   void liveChangeMayUseOnlyWhatBundlesProvide() throws Exception {
     install("plugin", "E2D-Discovery-Types: a/b, static\nE2D-Storage-Schemes: gs, x\n");
