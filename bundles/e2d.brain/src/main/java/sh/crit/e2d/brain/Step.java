@@ -296,7 +296,7 @@ public sealed interface Step {
   }
 
   /**
-   * Have a leader that is sick, or whose e2d is down, hand over to this node's member.
+   * Have an unhealthy leader, or one whose e2d is down, hand over to this node's member.
    *
    * @param term the term in which that was found
    * @param clientUrl this node's own

@@ -26,7 +26,7 @@ final class Balancers {
     this.configured = configured;
   }
 
-  /** A balancer answers as different members in turn, or several members advertise it. */
+  /** A balancer answers as different members over time, or several members advertise it. */
   void learn(EndpointSurvey survey, ClusterReading cluster) {
     for (String url : survey.ofCluster(cluster.clusterId()).filter(configured::contains).toList()) {
       long id = survey.answers().get(url).memberId();

@@ -111,7 +111,7 @@ public final class AllowedCalls {
 
   /**
    * Returns the body that etcd gets for a gRPC call whose content decides; empty if it is refused.
-   * That of a range decides only while clients are not admitted. It is encoded anew, because etcd's
+   * That of a range decides only while clients are not admitted. It is re-encoded, because etcd's
    * parser can read the client's bytes as another request.
    */
   static Optional<byte[]> checked(String path, byte[] body) {
