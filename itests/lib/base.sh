@@ -37,6 +37,14 @@ require() { # programs
 
 require_count() { [[ $2 =~ ^[1-9][0-9]*$ ]] || die "$1: '$2' is not a number above 0"; } # name, value
 
+# Sets "cases" to the arguments of the script, or to all cases if it has none.
+choose_cases() { # all cases as one word, arguments of the script
+  local name
+  for name in "${@:2}"; do [[ " $1 " == *" $name "* && $name != *' '* ]] || die "there is no case '$name'; there are $1"; done
+  cases=("${@:2}")
+  [ $# -gt 1 ] || read -ra cases <<<"$1"
+}
+
 require_built() { [ -e "$1" ] || die "there is no $1: run ./mvnw -DskipTests package"; } # file
 
 require_appliance() { [ -x "$1/bin/e2d" ] || die "'$1' is not the directory of an unpacked appliance"; } # directory
@@ -84,6 +92,26 @@ median() { sort -n | awk '{v[NR]=$1} END {print (NR % 2) ? v[(NR+1)/2] : (v[NR/2
 field() { sed -n "s/^\"$1\" : //p"; } # name
 
 has_ended() { ! kill -0 "$1" 2>/dev/null; } # pid
+
+# Takes a process out of "pids", where the others keep their indexes.
+forget() { # pid
+  local index
+  for index in "${!pids[@]}"; do [ "${pids[index]}" != "$1" ] || unset 'pids[index]'; done
+}
+
+# Looks for a pattern in the output of a command, whatever its exit code. Without a match, it prints the whole output.
+says() { # pattern, command
+  local output
+  output=$("${@:2}" 2>&1) || true
+  grep -- "$1" <<<"$output" || { echo "$output" >&2 && return 1; }
+}
+
+# Whether the store has the changes up to a revision.
+has_stored() { # revision, command that runs e2d
+  local reached
+  reached=$(says 'up to revision' "${@:2}" snapshot status -o json | sed -En 's/.*up to revision ([0-9]+).*/\1/p')
+  [ "${reached%%$'\n'*}" -ge "$1" ]
+}
 
 # Sleeps by reading from a pipe that stays empty. A loop that starts "sleep" every 10 ms takes a third of a core from what it measures.
 exec {empty}<> <(:)
@@ -140,6 +168,8 @@ stop_writers() {
   wait "${writers[@]}" || true # A signal that ends the script ends them too.
   writers=()
 }
+
+has_written() { [ "$(wc -l <"$work/acknowledged")" -ge "$1" ]; } # number of acknowledged writes
 
 # Compares the keys, not their number: a write that timed out may have been applied, and must not hide a lost one.
 require_writes() { # command that takes "get"

@@ -75,6 +75,12 @@ configure_node() { # node, size of its cluster, further lines
   } >"$work/node$1.yaml"
 }
 
+configure_companion() { # node, settings below "companion", further lines
+  local listen=off
+  [ -z "${with_web:-}" ] || listen=$node_net.$1:$web
+  printf '%s\n' "name: c$1" "dataDir: $work/data$1" "listen: {web: '$listen'}" "companion: {$2}" "${@:3}" >"$work/node$1.yaml"
+}
+
 # These two print a line of the configuration.
 initial_peers() { echo "discovery: {initialPeers: [$(seq -s ', ' -f "'$node_net.%g:$gossip'" "$1")]}"; } # size
 backups() { echo "snapshot: {file: 'file://${2:-$store}/etcd.snapshot'${1:+, $1}}"; } # settings, directory
@@ -97,16 +103,20 @@ run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" & } >"$wor
 # A node without a data directory plays a new machine, which remembers nothing, unless "same_machines" is set.
 forget_if_new() { [[ -n ${same_machines:-} || -e $work/data$1 ]] || rm -rf "$work/.node$1.yaml.memory"; } # node
 
+appliances=()
 launch() { # nodes
   local n
   for n in "${@:-${cluster[@]}}"; do
     forget_if_new "$n"
     run_node "$n"
+    appliances[n]=$!
     pids+=($!)
   done
 }
 
 urls() { sed -E "s,[0-9]+,$scheme://$node_net.&:$client,g" <<<"$1"; } # nodes with commas between them
+
+peer_url() { echo "http://$node_net.$1:$peer"; } # node
 
 ctl() { # nodes with commas between them, arguments of etcdctl
   "$etcdctl" --endpoints "$scheme://$node_net.${1//,/:$client,$scheme://$node_net.}:$client" \
@@ -116,6 +126,11 @@ ctl() { # nodes with commas between them, arguments of etcdctl
 http() { curl -q -fsS --noproxy '*' "$@"; } # arguments of curl
 
 pid_of() { sed -n 's/^pid=//p' "$work/data$1/e2d/$2.pid"; } # node, "etcd" or "appliance"
+
+etcd_pids() {
+  local n
+  for n in "${cluster[@]}"; do pid_of "$n" etcd; done
+}
 
 # The port is asked first, because etcdctl pauses for a second after a refused connection, which would round up every time.
 listens() { true 3<>"/dev/tcp/$node_net.$1/$client"; } # node
@@ -142,6 +157,21 @@ await_appliances() { # nodes
 
 # "e2d status" has an exit code above 0 in most states that are worth waiting for.
 status_has() { { e2d "$1" status -o json || true; } | tee /dev/stderr | grep -- "$2"; } # node, pattern
+
+# Older versions of jq succeed with an empty file, unless they are asked for its "input".
+json_is() { # node, condition for jq, command of e2d
+  local output
+  output=$(e2d "$1" "${@:3}" -o json) || true
+  jq -en "input | $2" <<<"$output" || { echo "$output" >&2 && return 1; }
+}
+
+is_running() { status_has "$1" '"state": *"running"'; } # node
+
+logged() { grep -- "$2" "$work/appliance$1.log"; } # node, pattern
+
+has_voters() { listens "$1" && [ "$(ctl "$1" member list | grep -c ', started, .*, false$')" -eq "$2" ]; } # node, number
+
+has_value() { listens "$1" && [ "$(ctl "$1" get "$2" --print-value-only)" = "$3" ]; } # node, key, value
 
 revision() { ctl "$1" get any -w fields | field Revision; } # node
 
@@ -172,14 +202,16 @@ order_confirmed() { # node, command
 
 backed_up() { compgen -G "$store/etcd.snapshot.history/2*${1:+-$1-}*.json"; } # its revision, or nothing for any backup
 
+# Leaves the ID of the new backup in $backup.
+make_backup() { # node
+  step "node $1 has made a backup" e2d "$1" snapshot -o json
+  backup=$(grep -oE '[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]+' "$work/seen" | sed -n 1p)
+}
+
 count_backups() { find "$store" -path '*.history/*' -name '*.db*' | wc -l; }
 
 # Whether a node has stored the changes up to a revision.
-stored() { # node, revision; by default the present one
-  local reached
-  reached=$(e2d "$1" snapshot status -o json | tee /dev/stderr | sed -En 's/.*up to revision ([0-9]+).*/\1/p')
-  [ "${reached%%$'\n'*}" -ge "${2:-$(revision "$1")}" ]
-}
+stored() { has_stored "${2:-$(revision "$1")}" e2d "$1"; } # node, revision; by default the present one
 
 # The same without a command of e2d, which would disturb a measurement. The name of a chunk tells its first revision, so node 1 is
 # written to until one begins after the wanted one.
@@ -189,12 +221,30 @@ chunk_follows() { # revision
 
 require_enough_memory() { ! grep OutOfMemoryError "$work"/appliance*.log || fail 'an appliance ran out of memory'; }
 
-# Starts an etcd without e2d, at the ports of node 1.
-launch_bare() { # data directory, further flags
-  "$etcd" --name n1 --data-dir "$1" --log-outputs "$work/bare.log" --listen-client-urls "$(urls 1)" --advertise-client-urls "$(urls 1)" \
-    --listen-peer-urls "http://127.0.0.1:$peer" --initial-advertise-peer-urls "http://127.0.0.1:$peer" \
-    --initial-cluster "n1=http://127.0.0.1:$peer" "${@:2}" >/dev/null 2>&1 &
+# Plain etcds run without e2d. Member N has the ports of node N, etcdN and etcdN.log in $work, and its pid in plain[N].
+plain=()
+
+# Sets "identity" to the flags that etcd and etcdutl share.
+identify() { # member, members of its first cluster with commas between them
+  identity=(--name "n$1" --data-dir "$work/etcd$1" --initial-advertise-peer-urls "$(peer_url "$1")"
+    --initial-cluster "$(sed -E "s,[0-9]+,n&=$(peer_url '&'),g" <<<"$2")")
+}
+
+launch_etcd() { # member, members of its first cluster with commas between them, further flags, which override the usual ones
+  identify "$1" "$2"
+  "$etcd" "${identity[@]}" --listen-client-urls "$(urls "$1")" --advertise-client-urls "$(urls "$1")" \
+    --listen-peer-urls "$(peer_url "$1")" "${@:3}" >>"$work/etcd$1.log" 2>&1 &
+  plain[$1]=$!
   pids+=($!)
+}
+
+launch_bare() { launch_etcd 1 1 --data-dir "$@"; } # data directory of a single member, further flags
+
+# Replaces the data of a stopped plain etcd.
+restore_etcd() { # member, members of its new cluster with commas between them, snapshot, further flags
+  identify "$1" "$2"
+  rm -rf "$work/etcd$1"
+  "$etcdutl" snapshot restore "$3" "${identity[@]}" "${@:4}" >"$work/seen" 2>&1 || fail "etcdutl has failed: $(<"$work/seen")"
 }
 
 kill_now() { # pids
@@ -206,15 +256,29 @@ kill_now() { # pids
   done
 } 2>/dev/null
 
+end() { kill_now "$1" && forget "$1"; } # pid
+
+# Returns the exit code of the process.
+terminate() { # pid
+  forget "$1"
+  kill "$1"
+  wait "$1"
+}
+
+# The pid in an old record may be somebody else's by now.
+kill_etcds() { # pid files
+  local pid found=()
+  while read -r pid; do
+    if grep -qsF "$work/" "/proc/$pid/cmdline"; then found+=("$pid"); fi
+  done < <(sed -n 's/^pid=//p' "$@" 2>/dev/null)
+  kill_now "${found[@]}"
+}
+
 # Kills all launched processes, and then the etcds that appliances have started.
 kill_all() {
-  local pid
   kill_now "${pids[@]}"
-  pids=()
-  # The pid in an old record may be somebody else's by now.
-  while read -r pid; do
-    if grep -qsF "$work/" "/proc/$pid/cmdline"; then kill_now "$pid"; fi
-  done < <(sed -n 's/^pid=//p' "$work"/data*/e2d/etcd.pid 2>/dev/null)
+  pids=() appliances=() plain=()
+  kill_etcds "$work"/data*/e2d/etcd.pid
 }
 
 power_off() {
@@ -222,8 +286,61 @@ power_off() {
   rm -f "$work"/data*/e2d/etcd.pid
 }
 
+# Like "power_off", but other nodes and servers go on.
+switch_off() { # nodes
+  local n ending=() files=()
+  for n in "${@:-${cluster[@]}}"; do
+    [ -z "${appliances[n]:-}" ] || { ending+=("${appliances[n]}") && forget "${appliances[n]}"; }
+    unset 'appliances[n]'
+    files+=("$work/data$n/e2d/etcd.pid")
+  done
+  kill_now "${ending[@]}"
+  kill_etcds "${files[@]}"
+  rm -f "${files[@]}"
+}
+
+wipe() { # nodes
+  local n
+  switch_off "$@"
+  for n in "${@:-${cluster[@]}}"; do rm -rf "$work/data$n"; done
+}
+
+# Ends a launched node with a command, and checks the exit code of its process.
+end_node() { # node, "stop" or "detach"
+  local pid=${appliances[$1]} code=0
+  forget "$pid"
+  unset 'appliances[$1]'
+  e2d "$1" "$2" >/dev/null
+  wait "$pid" || code=$?
+  [[ "$2 $code" =~ ^(stop 0|detach 75)$ ]] || fail "node $1 has ended with the exit code $code after e2d $2"
+}
+
+unmount_all() { awk -v below="$work/" 'index($2, below) == 1 {print $2}' /proc/mounts | tac | xargs -r -n 1 umount -l; }
+
+# Ends all processes, removes what nodes, plain etcds and writers have left, and makes a new store.
+start_over() {
+  stop_writers
+  kill_all
+  unmount_all
+  rm -rf "$work"/{data,etcd,node,.node,appliance}[0-9]* "$work"/{acknowledged,unacknowledged,write-errors}
+  store=$(mktemp -d -p "$work")
+  homes=()
+}
+
+# Runs the function case_NAME for each case that "choose_cases" has chosen.
+play_cases() {
+  local played
+  for played in "${cases[@]}"; do
+    say "$played"
+    begun=$SECONDS
+    "case_$played"
+    start_over
+  done
+}
+
 finish() {
   stop_writers
   kill_all
+  unmount_all
   rm -rf "$work"
 }
