@@ -57,7 +57,6 @@
     <module>e2d.keyspace</module>
     <module>e2d.report</module>
     <module>e2d.launcher</module>
-    <module>e2d.testkit</module>
   </modules>
 
   <properties>

@@ -11,14 +11,17 @@
   <artifactId>e2d.itests</artifactId>
   <packaging>pom</packaging>
   <name>e2d integration tests</name>
-  <description>Tests of more than one bundle: the rules of the code base, bundles in a framework, the whole appliance</description>
+  <description>The test kit, and tests of more than one bundle: the rules of the code base, bundles in a framework, the whole appliance</description>
 
   <modules>
+    <module>e2d.testkit</module>
+    <module>e2d.testkit.sim</module>
     <module>e2d.itests.analysis</module>
     <module>e2d.itests.architecture</module>
     <module>e2d.itests.commands</module>
     <module>e2d.itests.simulation</module>
     <module>e2d.itests.appliance</module>
+    <module>e2d.itests.benchmarks</module>
     <module>e2d.itests.build</module>
     <module>e2d.itests.chaos</module>
     <module>e2d.itests.osgi</module>
@@ -30,6 +33,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -37,7 +41,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <!-- These modules have tests only. -->
+        <!-- Most of these modules have tests only. -->
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
       <plugin><artifactId>maven-failsafe-plugin</artifactId></plugin>

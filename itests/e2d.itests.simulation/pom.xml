@@ -18,5 +18,6 @@
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit.sim</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -3,7 +3,7 @@
 
 . "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 
-classes=$top/bundles/e2d.snapshot/target/test-classes
+classes=$top/itests/e2d.itests.benchmarks/target/test-classes
 require_built "$classes"
 classpath="$classes:$home/bundles/*:$home/lib/*"
 # The appliance's flags for the JVM, except its class path and class archive, which belong together.
@@ -24,7 +24,7 @@ echo '<configuration><root level="WARN"/></configuration>' >"$work/logback.xml"
 bench() { # arguments of BackupBench
   "$java" "${flags[@]}" "-Dbench.caCert=$work/tls.crt" "-Dbench.binary=$etcd" \
     "-Dbench.dataDir=$work/node" "-Dlogback.configurationFile=$work/logback.xml" -cp "$classpath" \
-    sh.crit.e2d.snapshot.internal.pipeline.BackupBench "$@" 2>>"$work/bench.log" ||
+    sh.crit.e2d.itests.benchmarks.backup.BackupBench "$@" 2>>"$work/bench.log" ||
     fail "$(tail -n 20 "$work/bench.log")"
 }
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * The allowed imports between bundles. A bundle that is missing in the table breaks the rule, so
  * that a new one gets its place by a decision.
  *
- * <p>No bundle may import core, a provider or the test kit, so that these stay replaceable.
+ * <p>No bundle may import core or a provider, so that these stay replaceable.
  */
 final class LayerTable {
 
@@ -67,8 +67,7 @@ final class LayerTable {
               Map.entry("db.test", Set.of("db")),
               Map.entry(
                   "launcher",
-                  Set.of("api", "spi", "common", "client", "config", "commands", "probes")),
-              Map.entry("testkit", Set.of("api", "spi", "brain", "core"))));
+                  Set.of("api", "spi", "common", "client", "config", "commands", "probes"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */
   private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "brain");

@@ -31,7 +31,7 @@ class TroubleshootingTest {
     entries = found(ENTRY, page).flatMap(entry -> found(QUOTE, entry)).sorted().toList();
     StringBuilder all = new StringBuilder();
     for (Path source : CodeBase.REPOSITORY.javaSources()) {
-      if (source.toString().matches(".*/bundles/(?!e2d\\.testkit)[^/]+/src/main/.*")
+      if (source.toString().matches(".*/bundles/[^/]+/src/main/.*")
           && !source.endsWith("Triage.java")) {
         all.append(Files.readString(source));
       }

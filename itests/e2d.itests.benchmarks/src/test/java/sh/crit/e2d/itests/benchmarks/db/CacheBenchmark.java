@@ -1,4 +1,4 @@
-package sh.crit.e2d.db.bench;
+package sh.crit.e2d.itests.benchmarks.db;
 
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

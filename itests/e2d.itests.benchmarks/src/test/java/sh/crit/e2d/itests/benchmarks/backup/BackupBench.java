@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.pipeline;
+package sh.crit.e2d.itests.benchmarks.backup;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
@@ -28,6 +28,12 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
+import sh.crit.e2d.snapshot.internal.pipeline.Report;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.crypto.SnapshotCipher;
 import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges.Change;

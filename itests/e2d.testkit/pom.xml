@@ -5,18 +5,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>sh.crit.e2d</groupId>
-    <artifactId>e2d.bundles</artifactId>
+    <artifactId>e2d.itests</artifactId>
     <version>2.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>e2d.testkit</artifactId>
   <name>e2d.testkit</name>
-  <description>The simulator, fakes of clouds, and what the tests of several modules need</description>
+  <description>Fixtures for the tests of all modules: real etcds, fake clouds, ports, certificates and Felix</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <!-- For RealS3 alone; who uses that names it too. -->
@@ -31,6 +30,5 @@
     <!-- For the listeners and BundleFramework; every module's tests have them. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
-    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

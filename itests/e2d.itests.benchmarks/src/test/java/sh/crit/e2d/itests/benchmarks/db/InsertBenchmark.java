@@ -1,4 +1,4 @@
-package sh.crit.e2d.db.bench;
+package sh.crit.e2d.itests.benchmarks.db;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Txn;

@@ -1,4 +1,4 @@
-package sh.crit.e2d.snapshot.internal.pipeline;
+package sh.crit.e2d.itests.benchmarks.backup;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
