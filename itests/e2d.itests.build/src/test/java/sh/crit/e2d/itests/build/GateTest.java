@@ -2,6 +2,7 @@ package sh.crit.e2d.itests.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,12 +29,12 @@ class GateTest {
     project = directory.resolve("project");
     script =
         new Script(directory).with("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
-    script.program("git", "[ $1 != rev-list ] || echo 2");
+    script.program("git", "[ $1 != rev-list ] || echo 15");
     for (String file :
-        List.of(".ci/run", "itests/check", "itests/lib/base.sh", "itests/lib/jobs.sh")) {
-      program(file, "");
-      Files.write(project.resolve(file), Files.readAllBytes(Script.root().resolve(file)));
+        List.of("check", "lib/base.sh", "lib/jobs.sh", "lib/side-by-side.sh", "lib/isolated")) {
+      copy("itests/" + file);
     }
+    copy(".ci/run");
     for (String linter : List.of("shell", "page", "workflow", "go")) {
       program(".ci/check-" + linter, "");
     }
@@ -43,9 +44,7 @@ class GateTest {
     program("itests/tools/build-release", "");
     program("bundles/b/src/test/java/SlowTest.java", "@Tag(\"long\")");
     Files.createDirectories(project.resolve("itests/i/src/test/java"));
-    Files.writeString(
-        project.resolve("itests/jobs"),
-        "gate 1 main\nrotation 200 even\nrotation 900 odd\nfull 1 huge\n");
+    jobs("gate 9 alone main", "rotation 3 alone even", "rotation 2 alone odd", "full 1 alone huge");
     for (String name : List.of("main", "even", "odd", "huge")) {
       check(name, "");
     }
@@ -55,8 +54,38 @@ class GateTest {
   @Test
   void takesTurnsAndTellsWhatItLeftOut() throws Exception {
     String said = run(0, "quick slow main even");
-    assertTrue(said.contains("of checks): odd.") && said.contains("full run: huge."), said);
-    run(0, "quick slow main odd", "--turn", "3");
+    assertTrue(said.contains("14 turns: odd.") && said.contains("full run: huge."), said);
+    run(0, "quick main odd", "--turn", "1");
+  }
+
+  @Test
+  void overlapsChecksAsFarAsTheProcessorsHaveRoom() throws Exception {
+    // So many processors that the load of the real machine holds no check back.
+    script.program("nproc", "echo 100");
+    jobs("gate 9 450 main", "rotation 8 400 even", "rotation 1 1 odd", "full 1 alone huge");
+    check("main", "until [ -e begun ]; do sleep 0.1; done; echo ended >> ran");
+    program(
+        "itests/checks/odd",
+        "until grep -q main ran; do sleep 0.1; done; echo odd >> ran; touch begun");
+    run(0, "quick slow main odd ended even huge", "--full");
+  }
+
+  @Test
+  void givesACheckItsOwnNetworkUnlessItNeedsARegistry() throws Exception {
+    assumeNamespaces();
+    String sameNetwork =
+        "[ \"$(readlink /proc/self/ns/net)\" = '%s' ]"
+            .formatted(Files.readSymbolicLink(Path.of("/proc/self/ns/net")));
+    check("main", "! " + sameNetwork);
+    check("even", "# network: it downloads a program\n" + sameNetwork);
+    assertTrue(run(0, "quick slow main even").contains(" s of CPU"));
+  }
+
+  @Test
+  void failsWithACheckThatLeavesAProcess() throws Exception {
+    assumeNamespaces();
+    check("even", "sleep 1000 &");
+    assertTrue(run(1, "quick slow main even").contains("sleep 1000"));
   }
 
   @Test
@@ -130,6 +159,22 @@ class GateTest {
     assertEquals(code, outcome.code(), said);
     assertEquals(expected, String.join(" ", Files.readAllLines(ran)), said);
     return said;
+  }
+
+  private void assumeNamespaces() throws Exception {
+    program("probe", "unshare --map-root-user --pid --fork --mount-proc --net ip link");
+    assumeTrue(
+        script.run(project.resolve("probe").toString()).code() == 0,
+        "this machine has no namespaces or no ip");
+  }
+
+  private void jobs(String... lines) throws IOException {
+    Files.write(project.resolve("itests/jobs"), List.of(lines));
+  }
+
+  private void copy(String file) throws IOException {
+    program(file, "");
+    Files.write(project.resolve(file), Files.readAllBytes(Script.root().resolve(file)));
   }
 
   private void maven(String counts, String trouble) throws IOException {
