@@ -17,15 +17,17 @@ public final class Covering {
   /** Each round leaves traces, and its audit reads all earlier writes. */
   private static final int ROUNDS_OF_A_SET_UP = 12;
 
-  private static final int CANDIDATES = 500;
+  /** Most faults can only be played alone, so the others seldom are. */
+  private static final int ALONE_ONE_IN = 6;
 
   /** A set-up is left when its best fault brings less than this share of what its first brought. */
   private static final double WORTHWHILE = 0.7;
 
-  private final List<SetUp> setUps;
+  private final List<SetUp> setUps = new ArrayList<>();
   private final List<Round> rounds;
   private final Random random;
-  private final Map<String, Set<String>> tried = new HashMap<>();
+  private final Map<SetUp, List<Round>> possibleRounds = new HashMap<>();
+  private final Map<String, MissingSettings> missing = new HashMap<>();
   private int firstGain;
   private int played;
 
@@ -34,16 +36,26 @@ public final class Covering {
    */
   public Covering(List<SetUp> setUps, List<Round> rounds, PairLedger ledger, long seed) {
     this.random = new Random(seed);
-    this.setUps =
-        new ArrayList<>(
-            SetUp.sample(setUps, random).stream()
-                .filter(s -> !possible(rounds, s).isEmpty())
-                .toList());
     this.rounds = new ArrayList<>(rounds);
-
-    for (Round round : rounds) {
-      round.faults().forEach(f -> tried.put(f.name(), new HashSet<>(ledger.played(f))));
+    for (SetUp setUp : SetUp.sample(setUps, random)) {
+      List<Round> possible = possible(rounds, setUp);
+      if (!possible.isEmpty()) {
+        this.setUps.add(setUp);
+        possibleRounds.put(setUp, possible);
+      }
     }
+    missAllPairs();
+    rounds.forEach(round -> round.faults().forEach(f -> missingFor(f).remove(ledger.played(f))));
+  }
+
+  private void missAllPairs() {
+    possibleRounds.forEach(
+        (setUp, possible) ->
+            possible.forEach(round -> round.faults().forEach(f -> missingFor(f).add(setUp))));
+  }
+
+  private MissingSettings missingFor(Fault fault) {
+    return missing.computeIfAbsent(fault.name(), name -> new MissingSettings());
   }
 
   private static List<Round> possible(List<Round> rounds, SetUp setUp) {
@@ -52,34 +64,26 @@ public final class Covering {
 
   /** Returns the set-up whose best rounds bring most. When nothing is missing, it begins anew. */
   public SetUp nextSetUp() {
+    if (isComplete()) {
+      missAllPairs();
+    }
     Collections.shuffle(setUps, random);
-    SetUp best = best(setUps.subList(0, Math.min(CANDIDATES, setUps.size())));
-    if (promise(best) == 0) {
-      best = best(setUps);
-    }
-    if (promise(best) == 0) {
-      tried.values().forEach(Set::clear);
-    }
     firstGain = 0;
     played = 0;
-    return best;
-  }
-
-  /** Whether each pair of these set-ups and rounds is in the ledger, or has been chosen. */
-  public boolean isComplete() {
-    return setUps.stream().allMatch(setUp -> promise(setUp) == 0);
-  }
-
-  private SetUp best(List<SetUp> candidates) {
-    return candidates.stream()
+    return setUps.stream()
         .map(setUp -> Map.entry(setUp, promise(setUp)))
         .max(Map.Entry.comparingByValue())
         .orElseThrow()
         .getKey();
   }
 
+  /** Whether each pair of these set-ups and rounds is in the ledger, or has been chosen. */
+  public boolean isComplete() {
+    return missing.values().stream().allMatch(MissingSettings::isEmpty);
+  }
+
   private int promise(SetUp setUp) {
-    return possible(rounds, setUp).stream()
+    return possibleRounds.get(setUp).stream()
         .map(round -> gain(round, setUp))
         .sorted(Comparator.reverseOrder())
         .limit(ROUNDS_OF_A_SET_UP)
@@ -98,8 +102,8 @@ public final class Covering {
     firstGain = Math.max(firstGain, gain);
     List<Round> pairs = possible(withAnother(first, setUp), setUp);
     Round chosen =
-        pairs.isEmpty() || random.nextInt(3) == 0 ? first : Collections.max(pairs, byGain);
-    chosen.faults().forEach(fault -> tried.get(fault.name()).addAll(setUp.settings()));
+        pairs.isEmpty() || random.nextInt(ALONE_ONE_IN) == 0 ? first : Collections.max(pairs, byGain);
+    chosen.faults().forEach(fault -> missingFor(fault).remove(setUp.settings()));
     return Optional.of(chosen);
   }
 
@@ -118,15 +122,10 @@ public final class Covering {
     return pairs;
   }
 
-  /** A factor with many values takes many rounds, so each of its values weighs more. */
   private int gain(Round round, SetUp setUp) {
     int gain = 0;
     for (Fault fault : round.faults()) {
-      for (Factor factor : Factor.values()) {
-        if (!tried.get(fault.name()).contains(factor.is(setUp.get(factor)))) {
-          gain += factor.drawn().size() * factor.drawn().size();
-        }
-      }
+      gain += missingFor(fault).gain(setUp);
     }
     return gain;
   }
