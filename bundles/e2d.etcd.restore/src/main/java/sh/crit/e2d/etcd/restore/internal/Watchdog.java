@@ -65,7 +65,9 @@ final class Watchdog {
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes = done.processor().compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
     boolean transfers = done.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
-    if (computes || transfers || ProcessInfo.of(process.toHandle()).waitsForDisk()) {
+    // A process that waits for a slow disk or a busy processor shows little work in its counters.
+    boolean isHeldUp = !ProcessInfo.of(process.toHandle()).busyThreads().isEmpty();
+    if (computes || transfers || isHeldUp) {
       watch();
       return;
     }

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.restore.internal;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,9 +40,9 @@ class WatchdogTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"while :; do :; done", "while :; do printf %9000s x >file; sleep 0.05; done"})
+      strings = {"while :; do :; done", "while :; do printf %9000s x >file; read -t 0.05; done"})
   void leavesAProcessThatComputesOrWrites(String work) throws Exception {
-    Process busy = new ProcessBuilder("sh", "-c", work).directory(dir.toFile()).start();
+    Process busy = new ProcessBuilder("bash", "-c", work).directory(dir.toFile()).start();
     try {
       Watchdog watchdog = Watchdog.of(busy, PATIENCE.multipliedBy(2));
 
@@ -49,5 +51,30 @@ class WatchdogTest {
     } finally {
       busy.destroyForcibly();
     }
+  }
+
+  /** Beside its rival, the process gets a seventieth of a processor, less than an idle etcd uses. */
+  @Test
+  void leavesAProcessThatWaitsForAProcessor() throws Exception {
+    Process rival = computeOnOneProcessor(0);
+    Process starved = computeOnOneProcessor(19);
+    try {
+      Watchdog watchdog = Watchdog.of(starved, PATIENCE);
+
+      assertFalse(starved.waitFor(PATIENCE.multipliedBy(4).toMillis(), TimeUnit.MILLISECONDS));
+      assertEquals(Optional.empty(), watchdog.verdict());
+    } finally {
+      rival.destroyForcibly();
+      starved.destroyForcibly();
+    }
+  }
+
+  private static Process computeOnOneProcessor(int niceness) throws IOException {
+    String first =
+        Files.readString(Path.of("/proc/self/status"))
+            .replaceAll("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
+    return new ProcessBuilder(
+            "taskset", "-c", first, "nice", "-n" + niceness, "sh", "-c", "while :; do :; done")
+        .start();
   }
 }
