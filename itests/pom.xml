@@ -20,6 +20,7 @@
     <module>e2d.itests.architecture</module>
     <module>e2d.itests.commands</module>
     <module>e2d.itests.simulation</module>
+    <module>e2d.itests.harness</module>
     <module>e2d.itests.appliance</module>
     <module>e2d.itests.benchmarks</module>
     <module>e2d.itests.build</module>

@@ -1,6 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Waits;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,11 +48,11 @@ class BackupSharingIT {
     Ports ports = Ports.free(ThreeNodes.HOSTS);
     URI store = Files.createDirectories(dir.resolve("store")).resolve("etcd.snapshot").toUri();
     String settings = "snapshot: {file: \"%s\"}%n".formatted(store);
-    try (Node node = new Node(dir.resolve("node"), HOST, ports, settings)) {
+    try (Node node = Node.of(dir.resolve("node"), new Loopback(HOST, ports), settings)) {
       node.run();
       node.awaitServing(1);
       Commands.Result made =
-          await().atMost(Node.PATIENCE).until(() -> node.ask("snapshot"), said -> said.exit() == 0);
+          await().until(() -> node.ask("snapshot"), said -> said.exit() == 0);
       String backup = JsonParser.parseString(made.out()).getAsJsonObject().get("id").getAsString();
 
       String piece = "{\"backup\":\"" + backup + "\",\"offset\":0}";
@@ -56,9 +61,9 @@ class BackupSharingIT {
       try {
         stranger.publish(claiming(backup, own));
         stranger.seeds(List.of(new HostPort(HOST, ports.gossip())));
-        await().atMost(Node.PATIENCE).until(() -> !stranger.sightings().isEmpty());
+        await().until(() -> !stranger.sightings().isEmpty());
         // Only a node that has heard the claim can be deceived by it.
-        await().atMost(Node.PATIENCE).until(() -> node.ask("plan").out().contains("stranger"));
+        await().until(() -> node.ask("plan").out().contains("stranger"));
 
         assertRefused(stranger, "backup", backup);
         assertRefused(stranger, "backup-bytes", piece);
@@ -75,9 +80,8 @@ class BackupSharingIT {
     // Nodes hear each other before they are in one group, and only then take questions.
     Reply reply =
         await()
-            .atMost(Node.PATIENCE)
             .until(
-                () -> ((Questions) asker).ask(node, topic, question, Node.PATIENCE).join(),
+                () -> ((Questions) asker).ask(node, topic, question, Waits.PATIENCE).join(),
                 told -> told.outcome() != Outcome.SILENT);
 
     assertEquals(Outcome.REFUSED, reply.outcome(), reply.text());

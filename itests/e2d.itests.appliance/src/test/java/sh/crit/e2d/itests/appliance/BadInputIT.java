@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,13 +21,13 @@ class BadInputIT {
 
   @Test
   void theLineAndTheExitCodeOfTheProgramReachTheUser() {
-    assertRefused(Commands.run(List.of(Distribution.bin("e2d"), "statsu")), "statsu", "status");
+    assertRefused(Commands.attempt(List.of(Distribution.bin("e2d"), "statsu")), "statsu", "status");
   }
 
   @Test
   void anOptionThatJavaDoesNotKnow() {
     assertRefused(
-        Commands.run(
+        Commands.attempt(
             List.of(Distribution.bin("e2d"), "run", "-c", "/nowhere/e2d.yaml"),
             Map.of("E2D_JAVA_OPTS", "-Xnonsense"),
             ""),

@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class BlockedLogIT {
-  private static final String HOST = "127.0.0.1";
 
   @TempDir Path dir;
 
@@ -21,17 +23,17 @@ class BlockedLogIT {
   @SuppressWarnings("try") // The pipe only has to stay open.
   void aNodeWhoseOutputNobodyReadsStartsRestartsItsEtcdSaysSoAndStops() throws IOException {
     String pipe = dir.resolve("output.log").toString();
-    Commands.run(List.of("mkfifo", pipe)).orFail();
+    Commands.attempt(List.of("mkfifo", pipe)).orFail();
     try (RandomAccessFile reader = new RandomAccessFile(pipe, "rw");
-        Node node = new Node(dir, HOST, Ports.free(List.of(HOST)), "")) {
+        Node node = Node.of(dir, Loopback.free(), "")) {
       // Fails when the pipe is full.
       assertEquals(
-          1, Commands.run(List.of("dd", "if=/dev/zero", "of=" + pipe, "oflag=nonblock")).exit());
+          1, Commands.attempt(List.of("dd", "if=/dev/zero", "of=" + pipe, "oflag=nonblock")).exit());
       node.run();
       long first = node.awaitServing(1).get("etcdPid").getAsLong();
       node.put("key", "value");
 
-      Node.kill9(node.etcd().orElseThrow());
+      node.killEtcd();
 
       node.awaitStatus(
           "to restart etcd", status -> isOther(status.get("etcdPid").getAsLong(), first));
@@ -40,7 +42,7 @@ class BlockedLogIT {
       node.awaitStatus(
           "to warn", status -> status.get("warnings").toString().contains("the log is blocked"));
       assertTrue(node.ask("health").orFail().contains("\"loops\""));
-      node.appliance().orElseThrow().destroy();
+      node.jvm().orElseThrow().destroy();
       assertEquals(0, node.awaitExit());
       assertTrue(node.etcd().isEmpty());
     }

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,22 +33,22 @@ class BundledVersionsIT {
       cluster.configure(store);
       cluster.runAndServe();
       assertRuns("3.5", cluster);
-      String status = cluster.first().bin("e2d", "status").out();
+      String status = cluster.first().e2d("status").out();
       assertTrue(status.contains("no longer supported"), status);
 
       Node wiped = cluster.nodes().all().get(2);
       wiped.powerOff();
-      LostCluster.delete(wiped.dataDir());
+      wiped.wipe();
       wiped.run();
       assertRuns("3.5", cluster);
 
       for (Node node : cluster.nodes().all()) {
         String plan = node.ask("upgrade", "3.6").orFail();
         String id = JsonParser.parseString(plan).getAsJsonObject().get("planId").getAsString();
-        node.bin("e2d", "upgrade", "3.6", "--confirm", id).orFail();
+        node.e2d("upgrade", "3.6", "--confirm", id).orFail();
       }
       assertRuns("3.6", cluster);
-      assertFalse(cluster.first().bin("e2d", "status").out().contains("no longer supported"));
+      assertFalse(cluster.first().e2d("status").out().contains("no longer supported"));
     }
   }
 

@@ -1,5 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,7 +55,7 @@ class CertificatesIT {
     for (String host : HOSTS) {
       List<String> pairs = nodes.isEmpty() ? List.of("ca", "server", "peer") : List.of("ca");
       Path own = nodes.isEmpty() ? copied : pki;
-      nodes.add(new Node(dir.resolve(host), host, ports, settings(own, pairs)));
+      nodes.add(Node.of(dir.resolve(host), new Loopback(host, ports), settings(own, pairs)));
     }
     nodes.forEach(Node::run);
     nodes.forEach(node -> node.awaitServing(HOSTS.size()));
@@ -79,18 +84,18 @@ class CertificatesIT {
     Path file = shop.resolve("client.crt");
     nodes
         .get(0)
-        .bin("e2d", "certs", "issue", "client", "--days", "20", "--dir", shop.toString())
+        .e2d("certs", "issue", "client", "--days", "20", "--dir", shop.toString())
         .orFail();
-    assertTrue(nodes.get(1).bin("e2d", "certs", "list").orFail().contains("client"));
+    assertTrue(nodes.get(1).e2d("certs", "list").orFail().contains("client"));
 
     ours.issue("ending", TestPki.Form.PKCS8_EC, Instant.now().plusSeconds(3600));
     String ending = ours.cert("ending").toString();
-    nodes.get(0).bin("e2d", "certs", "remember", ending);
-    Commands.Result listed = nodes.get(1).bin("e2d", "certs", "list");
+    nodes.get(0).e2d("certs", "remember", ending);
+    Commands.Result listed = nodes.get(1).e2d("certs", "list");
     assertTrue(listed.exit() == 1 && listed.out().contains("expires on"), listed.toString());
 
-    nodes.get(2).bin("e2d", "certs", "renew", file.toString(), ending, "--days", "9").orFail();
-    nodes.get(1).bin("e2d", "certs", "list").orFail();
+    nodes.get(2).e2d("certs", "renew", file.toString(), ending, "--days", "9").orFail();
+    nodes.get(1).e2d("certs", "list").orFail();
     etcdctl(nodes.get(0).clientUrl("https"), pki, shop, "get", "a").orFail();
     TrustingClient.with(file, shop.resolve("client.key")).assertKeptOut(HOSTS.get(0), ports.peer());
   }
@@ -125,10 +130,10 @@ class CertificatesIT {
     String settings =
         "caCert: %s%nserverCert: %s%nserverKey: %s"
             .formatted(root.caCert, servers.cert("server"), servers.key("server"));
-    Node node = new Node(dir.resolve("node"), HOSTS.get(0), Ports.free(HOSTS), settings);
+    Node node = Node.of(dir.resolve("node"), new Loopback(HOSTS.get(0), Ports.free(HOSTS)), settings);
     nodes.add(node);
 
-    assertRefused(node.bin("e2d", "config", "validate"), "may not sign for use as client");
+    assertRefused(node.e2d("config", "validate"), "may not sign for use as client");
     assertRefused(node.bin("start"), "may not sign for use as client");
     assertFalse(Files.exists(node.dataDir()));
   }
@@ -146,7 +151,7 @@ class CertificatesIT {
     assertRefused(certs("--hosts", "10.0.0.1:2379"), "'10.0.0.1:2379'");
     assertRefused(certs("--keys", "dsa"), "--keys must be ecdsa|rsa, not 'dsa'");
     assertRefused(certs("--days", "20000", "--ca-days", "30"), "--ca-days");
-    assertRefused(Commands.run(List.of(Distribution.bin("e2d"), "certs")), "e2d help certs");
+    assertRefused(Commands.attempt(List.of(Distribution.bin("e2d"), "certs")), "e2d help certs");
   }
 
   private static void assertRefused(Commands.Result result, String named) {
@@ -164,7 +169,7 @@ class CertificatesIT {
   private static Commands.Result certs(String... flags) {
     List<String> line = new ArrayList<>(List.of(Distribution.bin("e2d"), "certs", "init"));
     line.addAll(List.of(flags));
-    return Commands.run(line);
+    return Commands.attempt(line);
   }
 
   private static String settings(Path pki, List<String> pairs) {
@@ -191,6 +196,6 @@ class CertificatesIT {
                 "--key",
                 pki.resolve("client.key").toString()));
     line.addAll(List.of(arguments));
-    return Commands.run(line, Map.of(), "");
+    return Commands.attempt(line, Map.of(), "");
   }
 }

@@ -1,7 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -548,7 +550,7 @@ class ChartIT {
       environment.put(name, "0.0.0.0:" + FreePorts.next());
     }
     String config = below(root, configuration(objects)).replace(":2381", ":" + FreePorts.next());
-    Commands.run(
+    Commands.attempt(
             List.of(Distribution.bin("e2d"), "config", "validate", "-c", "-"), environment, config)
         .orFail();
   }
@@ -630,7 +632,6 @@ class ChartIT {
         """
             .formatted(group, kind, plural(kind)));
     await()
-        .atMost(Node.PATIENCE)
         .until(() -> server.send("GET", "/apis/" + group + "/v1/" + plural(kind), "").ok());
   }
 

@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,7 +45,7 @@ class CloudIT {
   }
 
   private Node start(String host, String discovery, Map<String, String> environment) {
-    Node node = new Node(dir.resolve(host), host, ports, SIZE + "discovery: " + discovery);
+    Node node = Node.of(dir.resolve(host), new Loopback(host, ports), SIZE + "discovery: " + discovery);
     node.environment(environment);
     nodes.add(node);
     node.run();
@@ -115,9 +118,9 @@ class CloudIT {
       Set<String> now = gossip(List.of(HOSTS.get(0), HOSTS.get(1), HOSTS.get(3)));
       assertEquals(now, peers(fresh));
       assertEquals(now, peers(first));
-      String answer = first.bin("e2d", "discover").orFail();
+      String answer = first.e2d("discover").orFail();
       assertTrue(answer.contains("its state is shutting-down"), answer);
-      String advice = first.bin("e2d", "doctor", "-o", "json").out();
+      String advice = first.e2d("doctor", "-o", "json").out();
       assertTrue(advice.contains("has no launch hook for e2d"), advice);
     }
   }
@@ -174,7 +177,7 @@ class CloudIT {
     Node node = start(HOSTS.get(0), "{type: digitalocean/tags}", Map.of());
 
     assertEquals(2, node.awaitExit());
-    assertTrue(node.output().contains("set DIGITALOCEAN_ACCESS_TOKEN"), node.output());
-    assertTrue(node.output().contains("at least one name to match"), node.output());
+    assertTrue(node.log().contains("set DIGITALOCEAN_ACCESS_TOKEN"), node.log());
+    assertTrue(node.log().contains("at least one name to match"), node.log());
   }
 }

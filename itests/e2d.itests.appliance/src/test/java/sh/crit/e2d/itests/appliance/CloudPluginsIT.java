@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -42,7 +45,7 @@ class CloudPluginsIT {
   }
 
   private void run(String settings, Map<String, String> environment) {
-    node = new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), settings);
+    node = Node.of(dir.resolve("node"), Loopback.free(), settings);
     node.environment(environment);
     node.run();
     node.awaitServing(1);
@@ -52,7 +55,6 @@ class CloudPluginsIT {
   private List<String> loaded() {
     Commands.Result listed =
         await("the list of plugins")
-            .atMost(Node.PATIENCE)
             .until(() -> node.ask("plugins"), said -> said.exit() == 0);
     return JsonParser.parseString(listed.out()).getAsJsonArray().asList().stream()
         .map(each -> each.getAsJsonObject().get("name").getAsString())
@@ -71,22 +73,21 @@ class CloudPluginsIT {
     Content.fill(node);
     String made =
         await("a backup")
-            .atMost(Node.PATIENCE)
             .until(() -> node.ask("snapshot"), said -> said.exit() == 0)
             .out();
     JsonObject backup = JsonParser.parseString(made).getAsJsonObject();
     assertTrue(backup.get("url").getAsString().startsWith(url), made);
     assertNotEquals("none", backup.get("encryption").getAsString());
     String before = Content.of(node);
-    String cluster = ThreeNodes.clusterId(node);
+    String cluster = node.reports("clusterId");
 
     node.powerOff();
-    LostCluster.delete(node.dataDir());
+    node.wipe();
     node.run();
     node.awaitServing(1);
 
     assertEquals(before, Content.of(node));
-    assertNotEquals(cluster, ThreeNodes.clusterId(node));
+    assertNotEquals(cluster, node.reports("clusterId"));
     assertEquals(List.of(plugin), loaded());
   }
 
@@ -113,7 +114,7 @@ class CloudPluginsIT {
               "AZURE_POD_IDENTITY_AUTHORITY_HOST",
               azure.url()),
           "e2d.cloud.azure");
-      assertFalse(node.output().contains(StorageEmulator.KEY));
+      assertFalse(node.log().contains(StorageEmulator.KEY));
     }
   }
 
@@ -164,7 +165,7 @@ class CloudPluginsIT {
   }
 
   private void awaitDiscovered(String text) {
-    await(text).atMost(Node.PATIENCE).until(() -> node.ask("discover").out().contains(text));
+    await(text).until(() -> node.ask("discover").out().contains(text));
   }
 
   @Test
@@ -195,7 +196,6 @@ class CloudPluginsIT {
       node.configure("discovery: {type: gcp/labels, matches: {cluster: etcd}}");
 
       await("Google's answer")
-          .atMost(Node.PATIENCE)
           .until(() -> node.ask("discover").out().contains("instance b: its status is TERMINATED"));
       assertEquals(List.of("e2d.cloud.google"), loaded());
     }
@@ -203,7 +203,7 @@ class CloudPluginsIT {
 
   @Test
   void validatesWhatThePluginsOfferWithoutANode() {
-    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "");
+    node = Node.of(dir, Loopback.free(), "");
     assertEquals("", refusal("snapshot: {file: 'https://account.blob.core.windows.net/backups'}"));
     assertTrue(
         refusal("snapshot: {file: 'https://example.com/a'}").contains("no installed storage"));
@@ -218,7 +218,7 @@ class CloudPluginsIT {
 
   private String refusal(String settings) {
     node.configure(settings);
-    Commands.Result result = node.bin("e2d", "config", "validate");
+    Commands.Result result = node.e2d("config", "validate");
     return result.exit() == 0 ? "" : result.out() + result.err();
   }
 }

@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -36,7 +40,6 @@ import sh.crit.e2d.testkit.room.Seats;
 @Seats(Seats.CLUSTER)
 class CompanionIT {
 
-  private static final String HOST = "127.0.0.1";
 
   @TempDir Path dir;
 
@@ -86,7 +89,7 @@ class CompanionIT {
 
     // The third has no data directory, and loses its member.
     survivor.delete(client.key());
-    await().atMost(Node.PATIENCE).until(() -> third.ask("undelete", client.key()).exit() == 0);
+    await().until(() -> third.ask("undelete", client.key()).exit() == 0);
     assertTrue(third.ask("usage").orFail().contains("this answer is from backup"));
     members.get(0).start("existing", all).awaitServing();
     members.get(2).kill();
@@ -111,7 +114,7 @@ class CompanionIT {
     node.awaitFirstBackup();
     assertTrue(node.ask("restart").err().contains("somebody else runs"));
     assertTrue(node.ask("defrag").orFail().contains("only one voter"));
-    await().atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
+    await().until(() -> node.ask("usage").exit() == 0);
     confirm(node, "undelete", "--prefix", "/app/", "--file", before.toString());
     String lease = etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1];
     etcd.etcdctl("put", "/lock", "held", "--lease", lease);
@@ -127,7 +130,7 @@ class CompanionIT {
     etcd.kill();
     FileTree.delete(etcd.dataDir);
     etcd.foundAlone().awaitSettled();
-    await().atMost(Node.PATIENCE).until(() -> node.ask("snapshot", "list").out().contains("Z-1-"));
+    await().until(() -> node.ask("snapshot", "list").out().contains("Z-1-"));
     node.stop().orFail();
     assertTrue(etcd.isAlive());
     Path file = dir.resolve("export.db");
@@ -187,7 +190,6 @@ class CompanionIT {
     other.etcdctl("auth", "enable");
     other.etcdctl("put", "/secret", "later", "--user=root:secret");
     await("a backup with the users")
-        .atMost(Node.PATIENCE)
         .until(
             () ->
                 JsonParser.parseString(node.ask("snapshot", "list").orFail())
@@ -237,7 +239,6 @@ class CompanionIT {
     List<String> before = sentToWatchers(etcd);
     etcd.putMany("/last/", 1);
     await("the event to be sent")
-        .atMost(Node.PATIENCE)
         .until(() -> !sentToWatchers(etcd).equals(before));
   }
 
@@ -389,7 +390,7 @@ class CompanionIT {
   }
 
   private Node start(String name, String settings) {
-    Node node = new Node(dir.resolve(name), HOST, new Ports(0, 0, 0), "");
+    Node node = Node.of(dir.resolve(name), Loopback.free(), "");
     nodes.add(node);
     configure(node, name, settings);
     node.run();
@@ -416,7 +417,6 @@ class CompanionIT {
   private void awaitStored(long revision, Runnable meanwhile) {
     String reach = "changes are stored up to revision " + revision + ",";
     await(reach)
-        .atMost(Node.PATIENCE)
         .until(
             () -> {
               meanwhile.run();
@@ -428,7 +428,6 @@ class CompanionIT {
   private static void confirm(Node node, String... order) {
     String plan =
         json(await()
-                .atMost(Node.PATIENCE)
                 .until(() -> node.ask(order), answer -> answer.exit() == 0)
                 .out())
             .get("planId")
@@ -445,7 +444,7 @@ class CompanionIT {
   }
 
   private static Commands.Result e2d(String... words) {
-    return Commands.run(
+    return Commands.attempt(
         Stream.of(Stream.of(Distribution.bin("e2d")), Stream.of(words), Stream.of("-o", "json"))
             .flatMap(each -> each)
             .toList());

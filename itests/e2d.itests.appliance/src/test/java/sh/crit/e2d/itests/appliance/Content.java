@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonArray;
@@ -48,7 +51,7 @@ final class Content {
   }
 
   private static void txn(Node node, String text) {
-    Commands.run(
+    Commands.attempt(
             List.of(Distribution.etcd("etcdctl"), "--endpoints", node.clientUrl(), "txn"),
             Map.of(),
             text)

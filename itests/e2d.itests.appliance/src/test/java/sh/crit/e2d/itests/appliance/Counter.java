@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class Counter implements AutoCloseable {
         long next = acknowledged + 1;
         List<String> put = new ArrayList<>(etcdctl);
         put.addAll(List.of("put", key, Long.toString(next)));
-        if (Commands.run(put, Map.of(), "").exit() == 0) {
+        if (Commands.attempt(put, Map.of(), "").exit() == 0) {
           acknowledged = next;
         }
       }
@@ -64,7 +65,7 @@ final class Counter implements AutoCloseable {
   /** Waits until the client succeeds again. */
   void assertCounts() {
     long before = acknowledged;
-    await("the client to be served").atMost(Node.PATIENCE).until(() -> acknowledged > before + 2);
+    await("the client to be served").until(() -> acknowledged > before + 2);
   }
 
   @Override

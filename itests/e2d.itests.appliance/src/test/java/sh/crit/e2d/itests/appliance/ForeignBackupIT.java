@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Trees;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -24,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class ForeignBackupIT {
-  private static final String HOST = "127.0.0.1";
   private static final String ROOT = "--user=root:secret";
 
   private Path dir;
@@ -48,10 +50,10 @@ class ForeignBackupIT {
                 dir.resolve("ca.crt"),
                 dir.resolve("ca.key"),
                 store.resolve("etcd.snapshot").toUri());
-    node = new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), settings);
+    node = Node.of(dir.resolve("node"), Loopback.free(), settings);
     node.run();
     version = node.awaitServing(1).get("etcdVersion").getAsString();
-    await("the missing folder to be made").atMost(Node.PATIENCE).until(() -> Files.exists(store));
+    await("the missing folder to be made").until(() -> Files.exists(store));
     Content.fill(node);
     content = Content.of(node);
     saved = save("saved.db");
@@ -62,7 +64,7 @@ class ForeignBackupIT {
     savedWithUsers = save("users.db", ROOT);
     node.etcdctl("auth", "disable", ROOT).orFail();
 
-    node.bin("e2d", "pause").orFail();
+    node.e2d("pause").orFail();
     Content.raiseAlarm(node);
     savedWhenFull = save("full.db");
   }
@@ -83,8 +85,8 @@ class ForeignBackupIT {
   /** Starts with a new disk and a store that only has that backup. */
   private void restart(Path backup) throws IOException {
     node.close();
-    LostCluster.delete(node.dataDir());
-    LostCluster.empty(store);
+    node.wipe();
+    Trees.empty(store);
     Files.copy(backup, store.resolve("etcd.snapshot"));
     node.run();
   }
@@ -124,7 +126,6 @@ class ForeignBackupIT {
 
     Content.raiseAlarm(node);
     await("the alarm to end, since there is room")
-        .atMost(Node.PATIENCE)
         .until(() -> node.etcdctl("alarm", "list").orFail().isEmpty());
   }
 
@@ -133,7 +134,6 @@ class ForeignBackupIT {
     restart(savedWithUsers);
 
     await("clients to be served")
-        .atMost(Node.PATIENCE)
         .until(() -> node.etcdctl("put", "/_e2d/written", "by root", ROOT).exit() == 0);
     assertNotEquals(0, node.etcdctl("get", "key1").exit(), "others are refused");
     node.awaitStatus(
@@ -142,7 +142,7 @@ class ForeignBackupIT {
     node.environment(Map.of("E2D_ETCD_USER", "root", "E2D_ETCD_PASSWORD", "secret"));
     node.run();
     node.awaitServing(1);
-    node.bin("e2d", "snapshot").orFail();
+    node.e2d("snapshot").orFail();
     node.etcdctl("auth", "disable", ROOT).orFail();
     assertRestored();
   }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -33,7 +34,7 @@ final class GoBackup {
   static void makeCa(Path dir) throws IOException, GeneralSecurityException {
     Path store = dir.resolve("ca.p12");
     String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-    Commands.run(
+    Commands.attempt(
             List.of(
                 (tool
                         + " -genkeypair -alias ca -keyalg RSA -keysize 2048 -dname CN=ca -ext bc=ca:true"

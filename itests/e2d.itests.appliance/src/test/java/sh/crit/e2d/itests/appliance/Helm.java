@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
@@ -35,7 +37,7 @@ final class Helm {
     line.addAll(List.of("KUBECONFIG=" + home.resolve("kubeconfig"), program.toString()));
     line.addAll(List.of(words.split(" ", -1)));
     List.of(more).forEach(each -> line.add(each.toString()));
-    return Commands.run(line);
+    return Commands.attempt(line);
   }
 
   /** Runs a command on the chart, with the one value that it needs. */

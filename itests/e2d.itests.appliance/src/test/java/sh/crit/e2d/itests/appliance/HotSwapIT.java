@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Node;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonElement;
@@ -102,7 +103,7 @@ class HotSwapIT {
     assertEquals(members, memberIds());
     for (Node node : cluster.all()) {
       JsonObject status = node.status().orElseThrow();
-      assertEquals(0, node.bin("e2d", "health").exit(), status.toString());
+      assertEquals(0, node.e2d("health").exit(), status.toString());
       assertEquals(3, status.getAsJsonArray("present").size(), status.toString());
     }
   }
@@ -118,7 +119,6 @@ class HotSwapIT {
     Path backup = Files.createDirectory(dir.resolve(place)).resolve("etcd.snapshot");
     cluster.configure(backupsTo(backup));
     await("a backup where the configuration now says")
-        .atMost(Node.PATIENCE)
         .until(() -> Files.exists(backup));
     return cluster.all().size();
   }
@@ -131,12 +131,12 @@ class HotSwapIT {
       if (Files.notExists(jar)) {
         Files.move(PluginJar.update(made, bundle, NEXT), jar);
       }
-      PluginJar.drop(jar, cluster.all().get(i).plugins(), bundle + ".jar");
+      PluginJar.drop(jar, Plugins.directory(cluster.all().get(i)), bundle + ".jar");
     }
     for (int i = 0; i < cluster.all().size(); i++) {
       Node node = cluster.all().get(i);
       String bundle = BUNDLES.get((round + i) % BUNDLES.size());
-      JsonObject plugin = node.awaitPlugin(bundle + ".jar", "active", NEXT);
+      JsonObject plugin = Plugins.awaitState(node, bundle + ".jar", "active", NEXT);
       assertEquals(PluginJar.shippedVersion(bundle), plugin.get("replaces").getAsString());
     }
     awaitAllPresent();
@@ -155,12 +155,12 @@ class HotSwapIT {
   private int backAtOnce() throws IOException {
     for (Node node : cluster.all()) {
       for (String bundle : BUNDLES) {
-        Files.delete(node.plugins().resolve(bundle + ".jar"));
+        Files.delete(Plugins.directory(node).resolve(bundle + ".jar"));
       }
     }
     for (Node node : cluster.all()) {
       for (String bundle : BUNDLES) {
-        node.awaitNoPlugin(bundle + ".jar");
+        Plugins.awaitAbsent(node, bundle + ".jar");
       }
     }
     awaitAllPresent();
@@ -179,7 +179,6 @@ class HotSwapIT {
   private void assertBackupsContinue(Path backup) {
     Instant now = Instant.now();
     await("the next backup")
-        .atMost(Node.PATIENCE)
         .until(
             () ->
                 Files.exists(backup) && Files.getLastModifiedTime(backup).toInstant().isAfter(now));

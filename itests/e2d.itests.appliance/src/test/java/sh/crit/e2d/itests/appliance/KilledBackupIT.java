@@ -1,6 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,7 +62,7 @@ class KilledBackupIT {
     String settings =
         "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 200ms}%n"
             .formatted(store.resolve("etcd.snapshot").toUri());
-    node = new Node(dir.resolve("node"), "127.0.0.1", Ports.free(List.of("127.0.0.1")), settings);
+    node = Node.of(dir.resolve("node"), Loopback.free(), settings);
     node.run();
     node.awaitServing(1);
     node.put("kept", "through all faults");
@@ -68,7 +73,7 @@ class KilledBackupIT {
   private void putLarge(String key) {
     byte[] bytes = new byte[VALUE_BYTES];
     random.nextBytes(bytes);
-    Commands.run(
+    Commands.attempt(
             List.of(Distribution.etcd("etcdctl"), "--endpoints", node.clientUrl(), "put", key),
             Map.of(),
             Base64.getEncoder().encodeToString(bytes))
@@ -101,15 +106,15 @@ class KilledBackupIT {
   /** Kills the appliance in the middle of a write that the action causes. */
   private void killWhileWriting(Runnable action) {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      ProcessHandle appliance = node.appliance().orElseThrow();
+      ProcessHandle appliance = node.jvm().orElseThrow();
       Set<Path> before = completed();
       CompletableFuture<Void> acting = CompletableFuture.runAsync(action);
-      long end = System.nanoTime() + Node.PATIENCE.toNanos();
+      long end = System.nanoTime() + Waits.PATIENCE.toNanos();
       while (parts().isEmpty() && completed().equals(before)) {
         assertTrue(System.nanoTime() < end, "nothing is written");
         Thread.onSpinWait();
       }
-      Node.kill9(appliance);
+      Commands.kill(appliance);
       acting.join();
       if (!parts().isEmpty() && completed().equals(before)) {
         return;
@@ -124,7 +129,7 @@ class KilledBackupIT {
     node.run();
     node.awaitServing(1);
     awaitRecorded();
-    await("the scheduled backup").atMost(Node.PATIENCE).until(this::isNextBackupFar);
+    await("the scheduled backup").until(this::isNextBackupFar);
     awaitNewestChain();
     // Without a change, no further backup would be made.
     node.put("restarted", "again");
@@ -144,14 +149,12 @@ class KilledBackupIT {
   private void awaitNewestChain() {
     String newest = backups().get(0).getAsJsonObject().get("id").getAsString();
     await("changes to follow the newest backup")
-        .atMost(Node.PATIENCE)
         .until(() -> node.ask("snapshot", "status").out().contains("after backup " + newest));
   }
 
   /** Waits until all changes are stored. */
   private void awaitRecorded() {
     await("the changes to be stored")
-        .atMost(Node.PATIENCE)
         .until(
             () -> {
               Commands.Result drilled = node.ask("snapshot", "drill");
@@ -174,7 +177,7 @@ class KilledBackupIT {
     for (int i = 0; i < VALUES; i++) {
       putLarge("large" + i);
     }
-    node.bin("e2d", "snapshot").orFail();
+    node.e2d("snapshot").orFail();
     awaitNewestChain();
     killWhileWriting(() -> putLarge("in-a-chunk"));
     restart();
@@ -184,12 +187,12 @@ class KilledBackupIT {
     killWhileWriting(
         () -> {
           stored.set(backups());
-          node.bin("e2d", "snapshot");
+          node.e2d("snapshot");
         });
     JsonArray before = stored.get();
     String content = Content.of(node);
-    Node.kill9(node.etcd().orElseThrow());
-    LostCluster.delete(node.dataDir());
+    node.killEtcd();
+    node.wipe();
     node.run();
     node.awaitServing(1);
 
@@ -198,7 +201,7 @@ class KilledBackupIT {
       String id = backup.getAsJsonObject().get("id").getAsString();
       node.ask("snapshot", "verify", id).orFail();
     }
-    node.bin("e2d", "snapshot").orFail();
+    node.e2d("snapshot").orFail();
     assertEquals(List.of(), parts(), "remains of the backup");
     assertEquals(before.size() + 1, backups().size());
   }

@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Trees;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -18,7 +21,6 @@ import java.util.stream.Stream;
 
 /** A cluster of three that repeatedly loses everything, and makes backups in between. */
 final class LostCluster implements AutoCloseable {
-  private static final int ATTEMPTS = 10;
   private final ThreeNodes nodes;
   private boolean sound = true;
   private String place = "";
@@ -64,7 +66,6 @@ final class LostCluster implements AutoCloseable {
   /** Makes a backup, as soon as what was configured last has taken effect. */
   JsonObject backUp() {
     return await("a backup at " + place)
-        .atMost(Node.PATIENCE)
         .until(
             () -> {
               Commands.Result said = nodes.leader().ask("snapshot");
@@ -92,7 +93,7 @@ final class LostCluster implements AutoCloseable {
   }
 
   String clusterId() {
-    return ThreeNodes.clusterId(first());
+    return first().reports("clusterId");
   }
 
   /** Returns etcd's own hashes of the members' keys. */
@@ -101,51 +102,24 @@ final class LostCluster implements AutoCloseable {
   }
 
   /** The machines lose power and their disks. */
-  void loseAll() throws IOException {
+  void loseAll() {
     nodes.all().forEach(Node::powerOff);
     for (Node node : nodes.all()) {
-      delete(node.dataDir());
+      node.wipe();
     }
   }
 
   /** The machines lose power and etcd's data on their disks. */
-  void loseMembers() throws IOException {
+  void loseMembers() {
     nodes.all().forEach(Node::powerOff);
     for (Node node : nodes.all()) {
-      delete(node.files().member());
+      Trees.delete(node.files().member());
     }
   }
 
   void runAndServe() {
     nodes.all().forEach(Node::run);
     nodes.all().forEach(n -> n.awaitServing(3));
-  }
-
-  /** Deletes the content of a directory, but not the directory. */
-  static void empty(Path dir) throws IOException {
-    try (Stream<Path> all = Files.list(dir)) {
-      for (Path each : all.toList()) {
-        delete(each);
-      }
-    }
-  }
-
-  /** A running node may add and rename files meanwhile, so that an attempt can fail. */
-  static void delete(Path tree) throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      try (Stream<Path> all = Files.walk(tree)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.deleteIfExists(path);
-        }
-        return;
-      } catch (NoSuchFileException gone) {
-        return;
-      } catch (DirectoryNotEmptyException | UncheckedIOException e) {
-        if (attempt == ATTEMPTS) {
-          throw e;
-        }
-      }
-    }
   }
 
   @Override

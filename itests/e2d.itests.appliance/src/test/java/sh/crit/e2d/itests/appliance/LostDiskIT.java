@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -44,7 +47,7 @@ class LostDiskIT {
     Files.createDirectories(dir.resolve("objects/backups"));
     server = new RealS3(dir.resolve("objects"), dir.resolve("s3-server.log"));
     node =
-        new Node(dir.resolve("node"), "127.0.0.1", Ports.free(List.of("127.0.0.1")), authority());
+        Node.of(dir.resolve("node"), Loopback.free(), authority());
     node.environment(RealS3.ENVIRONMENT);
     node.run();
     node.awaitServing(1);
@@ -69,15 +72,15 @@ class LostDiskIT {
       throws IOException {
     backUp(store, compression, encrypted);
     String before = Content.of(node);
-    String cluster = ThreeNodes.clusterId(node);
+    String cluster = node.reports("clusterId");
 
     node.powerOff();
-    LostCluster.delete(node.dataDir());
+    node.wipe();
     node.run();
     node.awaitServing(1);
 
     assertEquals(before, Content.of(node));
-    assertNotEquals(cluster, ThreeNodes.clusterId(node));
+    assertNotEquals(cluster, node.reports("clusterId"));
     assertNoSecret();
   }
 
@@ -88,12 +91,11 @@ class LostDiskIT {
         authority() + "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 5m}%n".formatted(url));
     String backup = awaitBackup(url).get("id").getAsString();
     await("the recording")
-        .atMost(Node.PATIENCE)
-        .until(() -> node.output().contains("recording changes after revision"));
+        .until(() -> node.log().contains("recording changes after revision"));
     node.put("after", backup);
 
     node.stop().orFail();
-    LostCluster.delete(node.dataDir());
+    node.wipe();
     node.run();
 
     node.awaitServing(1);
@@ -101,12 +103,11 @@ class LostDiskIT {
   }
 
   private void assertNoSecret() {
-    assertFalse(node.output().contains(RealS3.SECRET));
+    assertFalse(node.log().contains(RealS3.SECRET));
     assertFalse(node.ask("status").orFail().contains(RealS3.SECRET));
     // The running node may rename a file while the directory is read.
     List<Path> found =
         await()
-            .atMost(Node.PATIENCE)
             .ignoreExceptionsMatching(
                 e ->
                     e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
@@ -147,7 +148,6 @@ class LostDiskIT {
   /** Waits until the new configuration is in effect. */
   private JsonObject awaitBackup(String url) {
     return await(url)
-        .atMost(Node.PATIENCE)
         .until(
             () -> {
               Commands.Result said = node.ask("snapshot");

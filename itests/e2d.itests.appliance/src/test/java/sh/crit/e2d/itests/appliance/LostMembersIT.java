@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Node;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -65,7 +66,7 @@ class LostMembersIT {
 
     assertNotEquals("running", state(waiting));
     cluster.assertWhole();
-    await().atMost(Node.PATIENCE).until(() -> survivor.ask("health").exit() == 0);
+    await().until(() -> survivor.ask("health").exit() == 0);
   }
 
   @Test

@@ -1,6 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -61,7 +66,7 @@ class MainJobsIT {
         "the appliance has no etcd " + MINOR + "; build it with -Pfull");
     pki = dir.resolve("pki");
     store = Files.createDirectory(dir.resolve("store")).resolve("etcd.snapshot").toUri();
-    Commands.run(
+    Commands.attempt(
             List.of(
                 Distribution.bin("e2d"),
                 "certs",
@@ -98,7 +103,7 @@ class MainJobsIT {
     awaitStored();
     nodes.forEach(Node::powerOff);
     for (Node node : nodes) {
-      LostCluster.delete(node.dataDir());
+      node.wipe();
       node.run();
     }
     assertNotEquals(founded, awaitWhole());
@@ -127,7 +132,7 @@ class MainJobsIT {
     }
 
     String file = dir.resolve("export.db").toString();
-    companion.bin("e2d", "snapshot", "export", "--file", file).orFail();
+    companion.e2d("snapshot", "export", "--file", file).orFail();
 
     try (RealEtcd etcd = plainEtcd("restored")) {
       etcd.tool(
@@ -154,13 +159,13 @@ class MainJobsIT {
   }
 
   private Node add(String host) {
-    Node node = new Node(dir.resolve(host), host, ports, "");
+    Node node = Node.of(dir.resolve(host), new Loopback(host, ports), "");
     nodes.add(node);
     return node;
   }
 
   private void configureCluster() {
-    List<String> peers = nodes.stream().map(Node::host).toList();
+    List<String> peers = nodes.stream().map(Node::address).toList();
     for (Node node : nodes) {
       node.configureOnly(
           """
@@ -175,8 +180,8 @@ class MainJobsIT {
           snapshot: {file: "%9$s", interval: auto, drillInterval: 24h, encryption: true}
           """
               .formatted(
-                  HOSTS.indexOf(node.host()) + 1,
-                  node.host(),
+                  HOSTS.indexOf(node.address()) + 1,
+                  node.address(),
                   node.dataDir(),
                   ports.client(),
                   ports.peer(),
@@ -191,7 +196,6 @@ class MainJobsIT {
   private void replaceTheLeadersMachine() throws Exception {
     Node leader =
         await("a leader")
-            .atMost(Node.PATIENCE)
             .until(() -> nodes.stream().filter(this::leads).findFirst(), Optional::isPresent)
             .orElseThrow();
     leader.powerOff();
@@ -215,12 +219,11 @@ class MainJobsIT {
   /** Waits until exactly these nodes are the healthy voters of one cluster, and returns its ID. */
   private String awaitWhole() {
     nodes.forEach(node -> node.awaitServing(3));
-    String id = ThreeNodes.clusterId(nodes.get(0));
+    String id = nodes.get(0).reports("clusterId");
     for (Node node : nodes) {
-      await(node.host() + " to be healthy")
-          .atMost(Node.PATIENCE)
-          .untilAsserted(() -> assertHealthy(node));
-      assertEquals(id, ThreeNodes.clusterId(node));
+      await(node.address() + " to be healthy")
+          .ignoreException(IllegalStateException.class).untilAsserted(() -> assertHealthy(node));
+      assertEquals(id, node.reports("clusterId"));
       assertVersion(url(node));
     }
     return id;
@@ -248,7 +251,7 @@ class MainJobsIT {
   /** Asks etcd itself, instead of believing its node. */
   private JsonObject etcdStatus(String url) {
     String said =
-        Commands.run(
+        Commands.attempt(
                 List.of(
                     Distribution.etcd("etcdctl"),
                     "--endpoints=" + url,
@@ -307,7 +310,6 @@ class MainJobsIT {
   /** Repeats a call that fails, as it may during an election. */
   private static <T> T answer(String what, Callable<T> call) {
     return await(what)
-        .atMost(Node.PATIENCE)
         .pollDelay(Duration.ZERO)
         .ignoreException(StatusRuntimeException.class)
         .until(call, any -> true);
@@ -316,7 +318,6 @@ class MainJobsIT {
   /** Only the writes that are called stored are promised to survive the loss of all disks. */
   private void awaitStored() {
     await("revision " + lastRevision + " to be stored")
-        .atMost(Node.PATIENCE)
         .until(() -> nodes.stream().anyMatch(this::hasStoredAll));
   }
 

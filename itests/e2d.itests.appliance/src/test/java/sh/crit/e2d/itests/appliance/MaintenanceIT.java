@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,15 +32,15 @@ class MaintenanceIT {
       try (Application client = new Application(nodes.stream().map(Node::clientUrl).toList())) {
         client.fill(1, 8);
         Node leader = cluster.leader();
-        client.start(Node.PATIENCE);
+        client.start(Waits.PATIENCE);
 
-        Commands.Result done = nodes.get(1).bin("e2d", "defrag", "--all");
+        Commands.Result done = nodes.get(1).e2d("defrag", "--all");
 
         assertEquals(0, done.exit(), done.err());
         assertEquals(
             3, done.out().lines().filter(l -> l.contains("bytes before")).count(), done.out());
         long end = System.nanoTime();
-        await("a renewal").atMost(Node.PATIENCE).until(() -> client.isRenewedSince(end));
+        await("a renewal").until(() -> client.isRenewedSince(end));
         Disturbance seen = client.endPeriod();
         String figures = "\n" + Disturbance.HEADING + "\n" + seen.line("defrag");
         assertTrue(client.holdsLock(), figures);

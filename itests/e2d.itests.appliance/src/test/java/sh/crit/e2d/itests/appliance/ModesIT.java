@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -56,9 +60,8 @@ class ModesIT {
     node.configure(
         "discovery: {type: file, matches: {path: %s}}%nsnapshot: {file: \"%s\"}"
             .formatted(peers, backup.toUri()));
-    await("a backup").atMost(Node.PATIENCE).until(() -> Files.exists(backup));
+    await("a backup").until(() -> Files.exists(backup));
     await("an answer of the file")
-        .atMost(Node.PATIENCE)
         .until(() -> node.ask("discover"), it -> it.exit() == 0 && it.out().contains("\"file\""));
     assertEquals(ACTIVE, bundles().get("e2d.recoverybundle"));
     assertEquals(INSTALLED, bundles().get("e2d.storage.s3"));
@@ -80,7 +83,6 @@ class ModesIT {
       shell("felix:refresh " + id);
       node.put("refreshed", part + "!");
       await("all bundles to run again")
-          .atMost(Node.PATIENCE)
           .until(() -> ACTIVE.equals(bundles().get("e2d.etcd.supervisor")));
       node.awaitServing(1);
     }
@@ -89,7 +91,7 @@ class ModesIT {
 
   @Test
   void aCompanionHasNothingThatManagesAndStillAnswers() {
-    node = new Node(dir.resolve("companion"), HOST, new Ports(0, 0, 0), "");
+    node = Node.of(dir.resolve("companion"), Loopback.free(), "");
     try (RealEtcd etcd = new RealEtcd("plain", dir, "http").foundAlone().awaitServing()) {
       node.asCompanion(
           "companion: {endpoints: [%s]}%nsnapshot: {file: \"%s\"}"
@@ -112,13 +114,13 @@ class ModesIT {
   }
 
   private long startNode() {
-    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "");
+    node = Node.of(dir, Loopback.free(), "");
     node.environment(
         Map.of(
             "AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret", "AWS_REGION", "local"));
     node.run();
     node.awaitServing(1);
-    await("the last bundle").atMost(Node.PATIENCE).until(() -> node.ask("usage").exit() == 0);
+    await("the last bundle").until(() -> node.ask("usage").exit() == 0);
     return node.etcd().orElseThrow().pid();
   }
 
@@ -146,7 +148,7 @@ class ModesIT {
       node.configure(
           "snapshot: {file: \"s3://bucket/etcd\", s3: {endpoint: \"http://%s:%d\"}}"
               .formatted(HOST, s3.getAddress().getPort()));
-      await("a request to S3").atMost(Node.PATIENCE).untilTrue(asked);
+      await("a request to S3").untilTrue(asked);
     } finally {
       s3.stop(0);
     }
@@ -169,7 +171,7 @@ class ModesIT {
   }
 
   private String shell(String line) {
-    return Commands.run(List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
+    return Commands.attempt(List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
         .orFail();
   }
 }

@@ -1,6 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -47,7 +52,7 @@ class OneNodeIT {
   void start(@TempDir Path temporary) {
     dir = temporary;
     ports = Ports.free(List.of(HOST, "127.0.0.2", "127.0.0.3"));
-    node = new Node(dir, HOST, ports, "name: solo");
+    node = Node.of(dir, new Loopback(HOST, ports), "name: solo");
     node.start();
     node.awaitServing(1);
   }
@@ -61,8 +66,8 @@ class OneNodeIT {
   @Order(1)
   void everyVerbAnswersInTextAndJson() {
     for (String verb : List.of("status", "members", "plan", "explain", "health", "discover")) {
-      Commands.Result text = node.bin("e2d", verb);
-      Commands.Result json = node.bin("e2d", verb, "--output", "json");
+      Commands.Result text = node.e2d(verb);
+      Commands.Result json = node.e2d(verb, "--output", "json");
       assertEquals(0, text.exit(), verb + ": " + text.err());
       assertEquals(0, json.exit(), verb + ": " + json.err());
       assertTrue(json.out().startsWith("{") || json.out().startsWith("["), json.out());
@@ -77,7 +82,7 @@ class OneNodeIT {
   @Test
   @Order(0)
   void aNewNodeOnLoopbackWarnsOfNothing() throws IOException {
-    String status = node.bin("e2d", "status").orFail();
+    String status = node.e2d("status").orFail();
     assertFalse(status.contains("warnings") || status.contains("waiting for"), status);
     assertFalse(status.contains("no longer supported") || status.contains("1 members"), status);
     assertEquals(
@@ -92,10 +97,10 @@ class OneNodeIT {
   void aShellWithoutATerminalPrintsOnlyTheAnswer() {
     List<String> shell = List.of(Distribution.bin("shell"), "-c", node.config().toString());
     Map<String, String> terminal = Map.of("TERM", "xterm-256color");
-    Commands.Result piped = Commands.run(shell, terminal, "echo one\nmembers | grep solo\n");
+    Commands.Result piped = Commands.attempt(shell, terminal, "echo one\nmembers | grep solo\n");
     List<String> line = new ArrayList<>(shell);
     line.add("e2d:members | grep solo");
-    Commands.Result one = Commands.run(line, terminal, "");
+    Commands.Result one = Commands.attempt(line, terminal, "");
 
     assertEquals(0, piped.exit(), piped.err());
     assertTrue(piped.out().startsWith("one\n") && piped.out().contains("solo"), piped.out());
@@ -142,7 +147,7 @@ class OneNodeIT {
   @Test
   @Order(3)
   void aSecondApplianceOnTheSameDataIsRefused() {
-    Commands.Result second = node.bin("e2d", "run");
+    Commands.Result second = node.e2d("run");
 
     assertEquals(1, second.exit(), second.err());
     assertEquals(1, second.err().lines().count(), second.err());
@@ -157,7 +162,7 @@ class OneNodeIT {
 
     node.configure("name: solo\nwebAddr: " + HOST + ":" + port);
     URI health = URI.create("http://" + HOST + ":" + port + "/health");
-    await("health").atMost(Node.PATIENCE).ignoreExceptions().until(() -> code(health) == 200);
+    await("health").ignoreExceptions().until(() -> code(health) == 200);
     assertEquals(200, code(health.resolve("/ready")));
     HttpResponse<String> metrics = ask(health.resolve("/metrics"));
     assertEquals(200, metrics.statusCode());
@@ -167,7 +172,6 @@ class OneNodeIT {
 
     node.configure("name: solo");
     await("it to end")
-        .atMost(Node.PATIENCE)
         .untilAsserted(() -> assertThrows(ConnectException.class, () -> code(health)));
   }
 
@@ -190,7 +194,7 @@ class OneNodeIT {
 
     assertTrue(warned.get("warnings").toString().contains(node.files().member().toString()));
     assertEquals(promises, Files.readString(node.files().state()));
-    assertEquals(1, node.bin("e2d", "health").exit());
+    assertEquals(1, node.e2d("health").exit());
     Files.move(elsewhere, node.files().member());
     node.awaitStatus(
         "to report no problem", s -> !s.get("warnings").toString().contains("was removed"));
@@ -202,7 +206,7 @@ class OneNodeIT {
   void keepsItsDataAndLeavesNoProcess() {
     JsonObject first = node.awaitServing(1);
     node.put("greeting", "hello");
-    ProcessHandle appliance = node.appliance().orElseThrow();
+    ProcessHandle appliance = node.jvm().orElseThrow();
     ProcessHandle etcd = node.etcd().orElseThrow();
 
     assertEquals(0, node.stop().exit());
@@ -214,7 +218,7 @@ class OneNodeIT {
     String peers = "[127.0.0.1:P, 127.0.0.2:P, 127.0.0.3:P]".replace("P", "" + ports.gossip());
     node.configure("name: solo\ndiscovery: {initialPeers: " + peers + "}");
     for (Commands.Result said :
-        List.of(node.bin("e2d", "config", "validate"), node.start(), node.ask("status"))) {
+        List.of(node.e2d("config", "validate"), node.start(), node.ask("status"))) {
       assertTrue((said.out() + said.err()).contains("do not bootstrap a cluster"), said.toString());
     }
     node.configure("name: solo");
@@ -252,16 +256,16 @@ class OneNodeIT {
     node.run();
     awaitLoss();
 
-    Commands.Result plan = node.bin("e2d", "bootstrap", "--new", "--output", "json");
+    Commands.Result plan = node.e2d("bootstrap", "--new", "--output", "json");
     awaitLoss();
     String id = JsonParser.parseString(plan.orFail()).getAsJsonObject().get("planId").getAsString();
-    Commands.Result wrong = node.bin("e2d", "bootstrap", "--new", "--confirm", "0" + id);
-    Commands.Result done = node.bin("e2d", "bootstrap", "--new", "--confirm", id);
+    Commands.Result wrong = node.e2d("bootstrap", "--new", "--confirm", "0" + id);
+    Commands.Result done = node.e2d("bootstrap", "--new", "--confirm", id);
 
     assertEquals(1, wrong.exit());
     assertEquals(0, done.exit(), done.err());
     assertNotEquals(former, node.awaitServing(1).get("clusterId").getAsString());
-    assertEquals(1, node.bin("e2d", "bootstrap", "--new").exit(), "nothing left to give up");
+    assertEquals(1, node.e2d("bootstrap", "--new").exit(), "nothing left to give up");
   }
 
   @Test
@@ -272,7 +276,7 @@ class OneNodeIT {
     node.run();
     node.awaitStatus("to name the file", s -> s.get("reason").getAsString().contains("state.json"));
 
-    Commands.Result pause = node.bin("e2d", "pause");
+    Commands.Result pause = node.e2d("pause");
 
     assertEquals(1, pause.exit(), pause.out());
     assertTrue(pause.err().contains("nothing was changed"), pause.err());

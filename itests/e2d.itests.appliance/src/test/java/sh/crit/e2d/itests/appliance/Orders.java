@@ -1,6 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.gson.JsonObject;
@@ -52,7 +54,6 @@ final class Orders {
   /** Waits for a refusal with these words. The order must never be taken meanwhile. */
   static void awaitRefusal(Node node, String words, String... command) {
     await("a refusal with: " + words)
-        .atMost(Node.PATIENCE)
         .pollDelay(Duration.ZERO)
         .until(
             () -> {
@@ -67,7 +68,6 @@ final class Orders {
   static JsonObject awaitPlan(Node node, String words, String... command) {
     Commands.Result plan =
         await("a plan with: " + words)
-            .atMost(Node.PATIENCE)
             .pollDelay(Duration.ZERO)
             .until(() -> node.ask(command), said -> said.exit() == 0 && said.out().contains(words));
     return JsonParser.parseString(plan.out()).getAsJsonObject();

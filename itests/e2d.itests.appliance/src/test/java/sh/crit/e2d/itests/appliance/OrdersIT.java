@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -72,7 +75,7 @@ class OrdersIT {
     assertFalse(plan.get("done").getAsBoolean());
     List<String> line = new ArrayList<>(List.of(order));
     line.addAll(List.of("--confirm", plan.get("planId").getAsString()));
-    return node.bin("e2d", line.toArray(String[]::new));
+    return node.e2d(line.toArray(String[]::new));
   }
 
   private static JsonObject parsed(Commands.Result said) {
@@ -105,19 +108,19 @@ class OrdersIT {
   @Order(1)
   void aPausedNodeOnlyObserves() {
     Node node = nodes.get(1);
-    assertEquals(0, node.bin("e2d", "pause").exit());
-    Node.kill9(node.etcd().orElseThrow());
+    assertEquals(0, node.e2d("pause").exit());
+    node.killEtcd();
 
     node.awaitStatus(
         "to show its plan",
         s -> s.get("waitingFor").toString().contains("it would start etcd with its existing data"));
 
     assertTrue(node.etcd().isEmpty());
-    String name = ThreeNodes.name(node);
+    String name = node.reports("node");
     Node other = nodes.get(0);
     other.awaitStatus("to show who is paused", s -> s.get("paused").toString().contains(name));
-    assertTrue(other.bin("e2d", "members").out().contains("paused"));
-    assertEquals(0, node.bin("e2d", "resume").exit());
+    assertTrue(other.e2d("members").out().contains("paused"));
+    assertEquals(0, node.e2d("resume").exit());
     cluster.assertWhole();
     other.awaitStatus("to show nobody paused", s -> s.get("paused").getAsJsonArray().isEmpty());
   }
@@ -128,12 +131,12 @@ class OrdersIT {
     Node from = cluster.leader();
     Node to = nodes.get(from == nodes.get(0) ? 1 : 0);
 
-    assertEquals(0, nodes.get(2).bin("e2d", "move-leader", ThreeNodes.name(to)).exit());
+    assertEquals(0, nodes.get(2).e2d("move-leader", to.reports("node")).exit());
 
     assertEquals(to, cluster.leader());
     assertEquals(
         1,
-        nodes.get(2).bin("e2d", "move-leader", ThreeNodes.name(to)).exit(),
+        nodes.get(2).e2d("move-leader", to.reports("node")).exit(),
         "it is already the leader");
     cluster.assertWhole();
   }
@@ -147,10 +150,10 @@ class OrdersIT {
     assertTrue(parsed(node.ask("leave", "--confirm", plan)).get("done").getAsBoolean());
 
     node.awaitStatus("to have left", s -> s.get("reason").getAsString().contains("has left"));
-    await().atMost(Node.PATIENCE).until(() -> !Files.exists(node.files().member()));
+    await().until(() -> !Files.exists(node.files().member()));
     Node other = nodes.get(node == nodes.get(0) ? 1 : 0);
     assertEquals(2, other.members().size());
-    assertEquals(0, node.bin("e2d", "resume").exit());
+    assertEquals(0, node.e2d("resume").exit());
     cluster.assertWhole();
   }
 
@@ -164,12 +167,12 @@ class OrdersIT {
     Node leader = cluster.leader();
     long before = pid(leader);
 
-    String said = leader.bin("e2d", "restart").orFail();
+    String said = leader.e2d("restart").orFail();
 
     assertTrue(said.contains("serves again"), said);
     assertNotEquals(before, pid(leader));
     assertNotEquals(leader, cluster.leader());
-    assertTrue(leader.bin("e2d", "explain").out().contains("stop etcd and start it again"));
+    assertTrue(leader.e2d("explain").out().contains("stop etcd and start it again"));
   }
 
   /** While the cluster serves all the time: whoever writes goes to another member. */
@@ -181,7 +184,6 @@ class OrdersIT {
     configure("etcd: {binary: " + other + "}\n");
 
     await()
-        .atMost(Node.PATIENCE)
         .until(
             () -> {
               long serving = cluster.all().stream().filter(n -> n.etcd().isPresent()).count();
@@ -217,7 +219,7 @@ class OrdersIT {
     Files.setPosixFilePermissions(broken, PosixFilePermissions.fromString("rwx------"));
     String member = ThreeNodes.memberId(node, node);
 
-    Commands.Result order = node.bin("e2d", "upgrade", broken.toString());
+    Commands.Result order = node.e2d("upgrade", broken.toString());
 
     assertEquals(1, order.exit(), order.out());
     assertTrue(
@@ -236,7 +238,6 @@ class OrdersIT {
         "snapshot: {file: \"%s\", interval: 0}%n"
             .formatted(store.resolve("etcd.snapshot").toUri()));
     await("backups as configured")
-        .atMost(Node.PATIENCE)
         .until(() -> cluster.leader().ask("snapshot").exit() == 0);
     Node dead = follower();
     Node leader = cluster.leader();
@@ -259,8 +260,8 @@ class OrdersIT {
     Node follower = follower();
     Node leader = cluster.leader();
     Node other = nodes.stream().filter(n -> n != leader && n != follower).findFirst().orElseThrow();
-    String name = ThreeNodes.name(other);
-    assertEquals(1, other.bin("e2d", "remove", name).exit(), "it does not remove itself");
+    String name = other.reports("node");
+    assertEquals(1, other.e2d("remove", name).exit(), "it does not remove itself");
     long revision = write(other, "before the order");
 
     Commands.Result done = confirmed(follower, "remove", name);
@@ -272,7 +273,7 @@ class OrdersIT {
     cluster.assertWhole();
     assertEquals(
         1,
-        leader.bin("e2d", "recover", "--from", ThreeNodes.name(leader)).exit(),
+        leader.e2d("recover", "--from", leader.reports("node")).exit(),
         "everything is healthy");
   }
 
@@ -283,7 +284,7 @@ class OrdersIT {
     Files.move(store, away);
     Files.writeString(store, "a file where the directory was");
     Node node = nodes.get(0);
-    String name = ThreeNodes.name(nodes.get(1));
+    String name = nodes.get(1).reports("node");
     String former = ThreeNodes.memberId(node, nodes.get(1));
 
     Commands.Result refused = confirmed(node, "remove", name);
@@ -309,12 +310,12 @@ class OrdersIT {
     leader.etcdctl("auth", "enable").orFail();
 
     dead.powerOff();
-    LostCluster.delete(dead.dataDir());
+    dead.wipe();
     dead.run();
 
     dead.awaitServing(3);
     assertNotEquals(former, ThreeNodes.memberId(leader, dead));
-    leader.bin("e2d", "snapshot").orFail();
+    leader.e2d("snapshot").orFail();
     leader.etcdctl("auth", "disable", "--user=root:secret").orFail();
     cluster.assertWhole();
   }
@@ -327,20 +328,19 @@ class OrdersIT {
     long revision = write(survivor, "before the loss");
     List<Node> others = nodes.stream().filter(n -> n != survivor).toList();
     others.forEach(Node::powerOff);
-    String name = ThreeNodes.name(survivor);
+    String name = survivor.reports("node");
     survivor.awaitStatus(
         "to miss the quorum", s -> !s.get("state").getAsString().equals("running"));
 
     String done =
         await()
-            .atMost(Node.PATIENCE)
-            .ignoreExceptionsMatching(AssertionError.class::isInstance)
+            .ignoreException(IllegalStateException.class)
             .until(() -> confirmed(survivor, "recover", "--from", name).orFail(), said -> true);
 
     assertTrue(done.contains("was saved in backup"), done);
     assertTrue(newestBackup(survivor) >= revision, done);
     survivor.awaitServing(1);
-    assertEquals(cluster.clusterId(), ThreeNodes.clusterId(survivor));
+    assertEquals(cluster.clusterId(), survivor.reports("clusterId"));
     assertEquals("through all changes", survivor.get("kept"));
     others.forEach(Node::run);
     cluster.assertWhole();
@@ -366,7 +366,7 @@ class OrdersIT {
     liar.run();
 
     for (Node other : others) {
-      await().atMost(Node.PATIENCE).until(() -> other.output().contains("until etcd confirms"));
+      await().until(() -> other.log().contains("until etcd confirms"));
       assertEquals("through all changes", other.get("kept"));
     }
     assertTrue(etcds.stream().allMatch(ProcessHandle::isAlive));

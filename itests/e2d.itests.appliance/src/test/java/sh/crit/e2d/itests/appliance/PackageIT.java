@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,7 +54,7 @@ class PackageIT {
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
     String options =
-        Commands.run(
+        Commands.attempt(
                 List.of(Distribution.bin("e2d"), "version"),
                 Map.of("JAVA_HOME", dir.toString()),
                 "")

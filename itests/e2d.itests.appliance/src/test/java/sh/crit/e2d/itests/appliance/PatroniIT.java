@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonObject;
@@ -41,10 +44,7 @@ class PatroniIT {
     packages = PatroniPackages.orSkip(dir);
     Path store = Files.createDirectories(dir.resolve("store"));
     etcd =
-        new Node(
-            dir.resolve("etcd"),
-            "127.0.0.1",
-            Ports.free(List.of("127.0.0.1")),
+        Node.of(dir.resolve("etcd"), Loopback.free(),
             "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 0}%n"
                 .formatted(store.resolve("etcd.snapshot").toUri()));
     etcd.run();
@@ -74,7 +74,6 @@ class PatroniIT {
 
   private PatroniServer primary() {
     return await("a primary")
-        .atMost(Node.PATIENCE)
         .until(
             () ->
                 servers.stream()
@@ -94,14 +93,14 @@ class PatroniIT {
     assertNothingIsLostBy(
         backup -> {
           etcd.powerOff();
-          LostCluster.delete(etcd.dataDir());
+          etcd.wipe();
           etcd.run();
         });
   }
 
   private void restore(String backup) {
     JsonObject plan = parsed(etcd.ask("restore", backup));
-    etcd.bin("e2d", "restore", backup, "--confirm", plan.get("planId").getAsString()).orFail();
+    etcd.e2d("restore", backup, "--confirm", plan.get("planId").getAsString()).orFail();
   }
 
   private static JsonObject parsed(Commands.Result said) {
@@ -118,7 +117,7 @@ class PatroniIT {
     PatroniServer former = primary();
     PatroniServer next = servers.get(1 - servers.indexOf(former));
     String backup = parsed(etcd.ask("snapshot")).get("id").getAsString();
-    String cluster = ThreeNodes.clusterId(etcd);
+    String cluster = etcd.reports("clusterId");
     former.switchTo(next);
     next.awaitStatus("to lead", PatroniServer::isPrimary);
     former.awaitStatus("to follow", PatroniServer::runs);
@@ -134,7 +133,6 @@ class PatroniIT {
               s.get("state").getAsString().equals("running")
                   && !s.get("clusterId").getAsString().equals(cluster));
       await("anybody to hold the lock")
-          .atMost(Node.PATIENCE)
           .until(() -> !etcd.get(PatroniServer.LOCK).isEmpty());
       former.resume();
       client.awaitCommits(SOME);
@@ -145,7 +143,6 @@ class PatroniIT {
     assertEquals(Set.of(), lost(committed, leader), leader.output());
     assertEquals(next, leader);
     await("the former primary to follow")
-        .atMost(Node.PATIENCE)
         .until(() -> lost(committed, former).isEmpty());
     assertEquals(List.of(), primaries.twoAtOnce());
   }

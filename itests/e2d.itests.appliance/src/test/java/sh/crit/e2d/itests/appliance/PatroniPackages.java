@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -32,14 +34,14 @@ final class PatroniPackages {
    */
   static PatroniPackages orSkip(Path shared) throws IOException {
     Commands.Result said =
-        Commands.run(
+        Commands.attempt(
             List.of(Distribution.sources().resolve("itests/tools/fetch-patroni").toString()));
     boolean required =
         System.getenv("E2D_BUILD_RUN") != null && said.exit() != NOT_FOR_THIS_MACHINE;
     assumeTrue(said.exit() == 0 || required, said.err().strip());
     Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path own = shared.resolve("packages");
-    Commands.run(List.of("cp", "-r", said.orFail().strip(), own.toString())).orFail();
+    Commands.attempt(List.of("cp", "-r", said.orFail().strip(), own.toString())).orFail();
     return new PatroniPackages(own);
   }
 

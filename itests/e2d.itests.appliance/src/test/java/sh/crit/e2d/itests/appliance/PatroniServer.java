@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -112,7 +113,7 @@ final class PatroniServer implements AutoCloseable {
 
   JsonObject awaitStatus(String what, Predicate<JsonObject> condition) {
     return await(name + " " + what)
-        .atMost(Node.PATIENCE)
+        
         .pollInterval(POLL)
         .until(this::status, said -> said.filter(condition).isPresent())
         .orElseThrow();
@@ -137,7 +138,7 @@ final class PatroniServer implements AutoCloseable {
     // Patroni refuses with 412 until the other server has announced itself in a restored etcd.
     HttpResponse<String> answer =
         await(other.name + " to be a candidate")
-            .atMost(Node.PATIENCE)
+            
             .until(() -> ask(request), told -> told.statusCode() != 412);
     if (answer.statusCode() != 200) {
       throw new AssertionError(answer.body() + "\n" + output());
@@ -157,7 +158,7 @@ final class PatroniServer implements AutoCloseable {
   private void signal(String which) {
     List<String> line = new ArrayList<>(List.of("kill", which));
     processes().forEach(each -> line.add(Long.toString(each.pid())));
-    Commands.run(line);
+    Commands.attempt(line);
   }
 
   /** Returns Patroni, and PostgreSQL, which is not its child. */
@@ -192,6 +193,6 @@ final class PatroniServer implements AutoCloseable {
     if (patroni != null) {
       patroni.destroyForcibly().onExit().join();
     }
-    processes().forEach(Node::kill9);
+    processes().forEach(Commands::kill);
   }
 }

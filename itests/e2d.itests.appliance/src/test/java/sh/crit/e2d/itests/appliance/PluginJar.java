@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Distribution;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +52,7 @@ class PluginsIT {
   void unpack(@TempDir Path dir) throws IOException {
     made = Files.createDirectory(dir.resolve("made"));
     node =
-        new Node(dir.resolve("node"), HOST, Ports.free(List.of(HOST)), "")
+        Node.of(dir.resolve("node"), Loopback.free(), "")
             .in(Distribution.copy(dir.resolve("home")));
   }
 
@@ -62,20 +66,20 @@ class PluginsIT {
   void clean() throws IOException {
     node.configure("");
     List<Path> files;
-    try (Stream<Path> all = Files.list(node.plugins())) {
+    try (Stream<Path> all = Files.list(Plugins.directory(node))) {
       files = all.filter(file -> file.toString().endsWith(".jar")).toList();
     }
     for (Path file : files) {
       Files.delete(file);
     }
-    if (node.appliance().isPresent()) {
-      files.forEach(file -> node.awaitNoPlugin(file.getFileName().toString()));
+    if (node.jvm().isPresent()) {
+      files.forEach(file -> Plugins.awaitAbsent(node, file.getFileName().toString()));
     }
   }
 
   /** The etcd that has to outlive what happens. */
   private ProcessHandle serve() {
-    if (node.appliance().isEmpty()) {
+    if (node.jvm().isEmpty()) {
       node.start();
     }
     node.awaitServing(1);
@@ -88,11 +92,11 @@ class PluginsIT {
   }
 
   private void drop(Path jar, String file) throws IOException {
-    PluginJar.drop(jar, node.plugins(), file);
+    PluginJar.drop(jar, Plugins.directory(node), file);
   }
 
   private void assertReason(String file, String state, String version, String reason) {
-    node.awaitPlugin(file, state, version, p -> p.get("reason").getAsString().contains(reason));
+    Plugins.awaitState(node, file, state, version, p -> p.get("reason").getAsString().contains(reason));
   }
 
   @Test
@@ -101,40 +105,38 @@ class PluginsIT {
     ProcessHandle etcd = serve();
     // etcd serves before the bundles that it does not need are there.
     await()
-        .atMost(Node.PATIENCE)
         .until(
-            () -> node.bin("e2d", "plugins").orFail(),
+            () -> node.e2d("plugins").orFail(),
             own -> own.contains("discovery static") && own.contains("discovery aws/tags"));
 
     // What an earlier test configured may still count for a moment.
     await()
-        .atMost(Node.PATIENCE)
         .until(
-            () -> node.bin("e2d", "discover"),
+            () -> node.e2d("discover"),
             found -> found.out().contains(" static") && !found.out().contains("test/peers"));
 
     node.configure(NAMED);
     node.awaitStatus(
         "to miss it", s -> warns(s, "is not an available discovery type", "copy that to plugins/"));
     drop(PluginJar.discovery(made, "1.0.0", SPI), "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
     node.awaitStatus("to report no problem", s -> !warns(s, "discovery"));
-    String found = node.bin("e2d", "discover").orFail();
+    String found = node.e2d("discover").orFail();
     assertTrue(found.contains("127.0.0.9:"), found);
 
     drop(PluginJar.discovery(made, "1.1.0", SPI), "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.1.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.1.0");
     drop(PluginJar.discovery(made, "2.0.0", "[2.0,3)"), "peers.jar");
     assertReason(
         "peers.jar",
         "refused",
         "2.0.0",
         "needs sh.crit.e2d.spi.discovery [2.0,3), but this e2d has 1.");
-    assertEquals(1, node.bin("e2d", "plugins").exit());
-    node.bin("e2d", "discover").orFail();
+    assertEquals(1, node.e2d("plugins").exit());
+    node.e2d("discover").orFail();
 
-    Files.delete(node.plugins().resolve("peers.jar"));
-    node.awaitNoPlugin("peers.jar");
+    Files.delete(Plugins.directory(node).resolve("peers.jar"));
+    Plugins.awaitAbsent(node, "peers.jar");
     node.awaitStatus(
         "to miss it",
         s -> warns(s, "'test/peers': no bundle provides it; waiting for a plugin in plugins/"));
@@ -148,27 +150,27 @@ class PluginsIT {
   void aCommandComesAndGoesWithItsJar() throws Exception {
     serve();
     drop(PluginJar.command(made, "endpoints"), "urls.jar");
-    node.awaitPlugin(
+    Plugins.awaitState(node, 
         "urls.jar",
         "active",
         "1.0.0",
         p -> p.get("provides").toString().contains("command endpoints"));
 
-    String urls = node.bin("e2d", "endpoints", "--healthy").orFail();
+    String urls = node.e2d("endpoints", "--healthy").orFail();
     assertTrue(urls.startsWith("http://" + HOST + ":"), urls);
     assertEquals(urls, shell("e2d:endpoints").orFail());
     String listed = "From plugins\n  endpoints       prints the client URLs of the members\n";
-    assertTrue(node.bin("e2d", "help").orFail().contains(listed));
+    assertTrue(node.e2d("help").orFail().contains(listed));
     assertTrue(shell("help").orFail().contains(listed));
     assertTrue(shell("help endpoints").orFail().contains("--healthy"));
     assertTrue(offers("end").startsWith("endpoints\t"));
     assertTrue(offers("endpoints", "--hea").startsWith("--healthy\t"));
 
-    Files.delete(node.plugins().resolve("urls.jar"));
-    node.awaitNoPlugin("urls.jar");
-    assertEquals(2, node.bin("e2d", "endpoints").exit());
+    Files.delete(Plugins.directory(node).resolve("urls.jar"));
+    Plugins.awaitAbsent(node, "urls.jar");
+    assertEquals(2, node.e2d("endpoints").exit());
     assertEquals(2, shell("e2d:endpoints").exit());
-    assertFalse(node.bin("e2d", "help").orFail().contains("endpoints"));
+    assertFalse(node.e2d("help").orFail().contains("endpoints"));
     assertFalse(shell("help").orFail().contains("endpoints"));
     assertEquals("", offers("end").strip());
 
@@ -179,15 +181,15 @@ class PluginsIT {
   }
 
   private Commands.Result shell(String line) {
-    String program = node.plugins().resolveSibling("bin/shell").toString();
-    return Commands.run(List.of(program, "-c", node.config().toString(), line));
+    String program = Plugins.directory(node).resolveSibling("bin/shell").toString();
+    return Commands.attempt(List.of(program, "-c", node.config().toString(), line));
   }
 
   private String offers(String... words) {
     List<String> line = new ArrayList<>(List.of("complete", "e2d"));
     line.addAll(List.of(words));
-    line.add(0, node.plugins().resolveSibling("bin/e2d").toString());
-    return Commands.run(line).orFail();
+    line.add(0, Plugins.directory(node).resolveSibling("bin/e2d").toString());
+    return Commands.attempt(line).orFail();
   }
 
   /** A plugin that ends the process would otherwise prevent every later start of the node. */
@@ -195,9 +197,9 @@ class PluginsIT {
   @Order(5)
   void oneThatEndsTheNodeIsLeftAloneAtTheThirdStart() throws IOException {
     ProcessHandle etcd = serve();
-    ProcessHandle appliance = node.appliance().orElseThrow();
+    ProcessHandle appliance = node.jvm().orElseThrow();
     drop(PluginJar.ending(made), "ending.jar");
-    await("it to end the node").atMost(Node.PATIENCE).until(() -> !appliance.isAlive());
+    await("it to end the node").until(() -> !appliance.isAlive());
 
     Commands.Result second = node.bin("start");
     assertTrue(second.exit() != 0, second.out());
@@ -217,15 +219,15 @@ class PluginsIT {
     serve();
     node.configure(NAMED);
     drop(PluginJar.hanging(made, "1.0.0"), "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
     assertEquals(0, node.stop().exit());
 
     node.start();
     node.awaitServing(1);
     ProcessHandle etcd = node.etcd().orElseThrow();
-    ProcessHandle appliance = node.appliance().orElseThrow();
+    ProcessHandle appliance = node.jvm().orElseThrow();
     drop(PluginJar.exiting(made, "2.0.0"), "peers.jar");
-    await("it to end the node").atMost(Node.PATIENCE).until(() -> !appliance.isAlive());
+    await("it to end the node").until(() -> !appliance.isAlive());
 
     node.start();
     assertReason("peers.jar", "refused", "2.0.0", "has terminated the node (System.exit)");
@@ -238,32 +240,32 @@ class PluginsIT {
   void incompleteAndBrokenJarsHarmNothing() throws IOException {
     ProcessHandle etcd = serve();
     byte[] whole = Files.readAllBytes(PluginJar.discovery(made, "1.0.0", SPI));
-    Path file = node.plugins().resolve("peers.jar");
+    Path file = Plugins.directory(node).resolve("peers.jar");
 
     Files.write(file, Arrays.copyOf(whole, whole.length / 2));
     assertReason("peers.jar", "incomplete", "", "its end is missing; waiting for the rest");
     node.awaitStatus("to warn", s -> warns(s, "plugins/peers.jar is incomplete"));
     Files.write(
         file, Arrays.copyOfRange(whole, whole.length / 2, whole.length), StandardOpenOption.APPEND);
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
 
     byte[] damaged = whole.clone();
     damaged[60] ^= 1;
-    Files.write(node.plugins().resolve("damaged.jar"), damaged);
-    Files.writeString(node.plugins().resolve("page.jar"), "<html>404</html>");
+    Files.write(Plugins.directory(node).resolve("damaged.jar"), damaged);
+    Files.writeString(Plugins.directory(node).resolve("page.jar"), "<html>404</html>");
     drop(PluginJar.update(made, "org.apache.felix.scr", "9.0.0"), "scr.jar");
     assertReason("damaged.jar", "refused", "", "is damaged");
     assertReason("page.jar", "refused", "", "is not a jar");
     assertReason("scr.jar", "refused", "9.0.0", "stop the node, replace the jar in bundles/");
     node.awaitStatus("to warn of all", s -> warns(s, "damaged.jar", "page.jar", "scr.jar"));
 
-    assertEquals("active", node.plugin("peers.jar").orElseThrow().get("state").getAsString());
+    assertEquals("active", Plugins.find(node, "peers.jar").orElseThrow().get("state").getAsString());
     assertEquals(etcd.pid(), node.etcd().orElseThrow().pid());
     assertEquals(0, node.stop().exit());
     node.start();
     node.awaitServing(1);
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
-    node.awaitPlugin("page.jar", "refused", "");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "page.jar", "refused", "");
   }
 
   @Test
@@ -282,7 +284,7 @@ class PluginsIT {
     node.awaitServing(1);
     node.put("kept", "through all changes");
     assertEquals(0, node.stop().exit());
-    Files.writeString(node.plugins().resolve("peers.jar"), "no jar any more");
+    Files.writeString(Plugins.directory(node).resolve("peers.jar"), "no jar any more");
 
     Commands.Result started = node.start();
     assertTrue(started.err().contains("peers.jar (cannot be read"), started.err());
@@ -292,7 +294,7 @@ class PluginsIT {
         "to miss it",
         s -> warns(s, "'test/peers': no bundle provides it", "plugins/peers.jar is refused"));
     drop(jar, "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
     node.awaitStatus("to report no problem", s -> !warns(s, "peers"));
   }
 
@@ -321,17 +323,17 @@ class PluginsIT {
       new JarSigner.Builder(author).build().sign(in, out);
     }
     drop(signed, "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
 
     node.configure("plugins: {}");
     drop(unsigned, "peers.jar");
-    node.awaitPlugin("peers.jar", "active", "1.0.0");
+    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
   }
 
   private KeyStore.PrivateKeyEntry author() throws Exception {
     Path store = made.resolve("author.p12");
     String password = "changeit";
-    Commands.run(
+    Commands.attempt(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair",

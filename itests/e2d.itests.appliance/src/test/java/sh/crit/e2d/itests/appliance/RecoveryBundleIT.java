@@ -1,6 +1,12 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Trees;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -48,25 +54,24 @@ class RecoveryBundleIT {
     Node first = found();
     etcdctl(first, "put", "early", "in the backup");
     first.awaitFirstBackup();
-    await("a backup").atMost(Node.PATIENCE).until(() -> first.ask("snapshot").exit() == 0);
+    await("a backup").until(() -> first.ask("snapshot").exit() == 0);
     Path scheduled = awaitScheduled();
     etcdctl(first, "put", "late", "in the changes");
     etcdctl(first, "del", "early");
     JsonObject before = content(first);
     long revision = before.getAsJsonObject("header").get("revision").getAsLong();
     await("the changes to be stored")
-        .atMost(Node.PATIENCE)
         .until(() -> first.ask("snapshot", "status").out().contains("up to revision " + revision));
     Path byHand = dir.resolve("by-hand.tar.gpg");
     JsonObject made =
-        JsonParser.parseString(first.bin("e2d", "bundle", byHand.toString(), "-o", "json").orFail())
+        JsonParser.parseString(first.e2d("bundle", byHand.toString(), "-o", "json").orFail())
             .getAsJsonObject();
     assertEquals(revision, made.get("revision").getAsLong());
     assertFalse(
         made.get("backup").getAsString().contains("-" + revision + "-"), "changes follow it");
 
     first.powerOff();
-    LostCluster.delete(dir.resolve("old"));
+    Trees.delete(dir.resolve("old"));
     // One machine gets the older bundle, and the newest state wins.
     List<Node> restored =
         NEW_HOSTS.stream()
@@ -84,7 +89,7 @@ class RecoveryBundleIT {
 
   private Node found() throws IOException {
     Path old = dir.resolve("old");
-    Commands.run(
+    Commands.attempt(
             List.of(
                 Distribution.bin("e2d"), "certs", "init", "--dir", old.resolve("pki").toString()))
         .orFail();
@@ -99,7 +104,7 @@ class RecoveryBundleIT {
         snapshot: {file: "%s", interval: 1h, deltaInterval: 200ms, encryption: true}
         """
             .formatted(old.resolve("store/etcd").toUri());
-    Node node = new Node(old.resolve("node"), OLD_HOST, ports, settings);
+    Node node = Node.of(old.resolve("node"), new Loopback(OLD_HOST, ports), settings);
     node.environment(
         Map.of(
             "E2D_CLUSTER_TOKEN",
@@ -116,7 +121,6 @@ class RecoveryBundleIT {
 
   private Path awaitScheduled() {
     return await("a bundle by schedule")
-        .atMost(Node.PATIENCE)
         .ignoreException(NoSuchFileException.class)
         .until(
             () -> {
@@ -129,12 +133,10 @@ class RecoveryBundleIT {
   }
 
   private Node restore(String host, Path bundle) {
-    Node node = new Node(dir.resolve(host), host, ports, "");
+    Node node = Node.of(dir.resolve(host), new Loopback(host, ports), "");
     assertDoesNotThrow(() -> Files.delete(node.config()));
     String said =
-        node.bin(
-                "e2d",
-                "restore",
+        node.e2d("restore",
                 "--bundle",
                 bundle.toString(),
                 "--passphrase-file",
@@ -169,6 +171,6 @@ class RecoveryBundleIT {
                 "--cert=" + dir.resolve("client.crt"),
                 "--key=" + dir.resolve("client.key")));
     line.addAll(List.of(arguments));
-    return Commands.run(line).orFail();
+    return Commands.attempt(line).orFail();
   }
 }

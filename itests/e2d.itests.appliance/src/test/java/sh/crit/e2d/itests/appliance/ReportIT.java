@@ -1,7 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,15 +50,14 @@ class ReportIT {
       Files.writeString(
           nodes.get(1).config(), "bootstrapTimeout: ezebra\n", StandardOpenOption.APPEND);
       await()
-          .atMost(Node.PATIENCE)
           .until(
               () ->
                   Stream.of("b", "d", "e", "j")
-                      .allMatch(place -> nodes.get(1).output().contains(place + SECRET)));
+                      .allMatch(place -> nodes.get(1).log().contains(place + SECRET)));
       assertTrue(
           Files.readString(nodes.get(1).dataDir().resolve("e2d/log/etcd.log")).contains("mzebra"));
       nodes.forEach(
-          node -> assertFalse(node.output().contains("f" + SECRET), "the token is logged"));
+          node -> assertFalse(node.log().contains("f" + SECRET), "the token is logged"));
 
       report(nodes.get(0), "whole.zip").orFail();
       assertWhole(read("whole.zip"));
@@ -62,7 +65,7 @@ class ReportIT {
 
       nodes.get(1).ask("pause").orFail();
       nodes.get(2).powerOff();
-      Node.kill9(nodes.get(1).etcd().orElseThrow());
+      nodes.get(1).killEtcd();
       Commands.Result partial = report(nodes.get(0), "partial.zip");
 
       assertEquals(1, partial.exit(), partial.err());
@@ -76,7 +79,7 @@ class ReportIT {
 
   private static Map<String, String> environment() {
     // etcd logs the keys of the requests that it takes for slow.
-    Commands.Result help = Commands.run(List.of(Distribution.etcd("etcd"), "--help"));
+    Commands.Result help = Commands.attempt(List.of(Distribution.etcd("etcd"), "--help"));
     String flag = "warning-apply-duration";
     String slow = (help.out() + help.err()).contains("--" + flag) ? flag : "experimental-" + flag;
     int closed = Ports.free(ThreeNodes.HOSTS).client();
@@ -109,7 +112,7 @@ class ReportIT {
 
   /** Runs the command in another directory than that of the nodes. */
   private Commands.Result report(Node node, String file) {
-    return Commands.run(
+    return Commands.attempt(
         List.of(
             "sh",
             "-c",

@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Trees;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -98,7 +101,6 @@ class RestoreIT {
   private static void awaitEndOfANewLease(Node node, int seconds) {
     String id = node.etcdctl("lease", "grant", Integer.toString(seconds)).orFail().split(" ", 3)[1];
     await("the lease to run out")
-        .atMost(Node.PATIENCE)
         .until(() -> node.etcdctl("lease", "timetolive", id).out().contains("already expired"));
   }
 
@@ -145,7 +147,7 @@ class RestoreIT {
   void restoresWhenOnlyTheMembersDataIsLost() throws Exception {
     readyWithFiles(", encryption: true");
     assertNotEquals("none", cluster.backUp().get("encryption").getAsString());
-    LostCluster.empty(store);
+    Trees.empty(store);
     String before = cluster.fillAndBackUp();
 
     cluster.loseMembers();
@@ -162,7 +164,7 @@ class RestoreIT {
     String before = cluster.fillAndBackUp();
     Path saved = saveFullWithUsers();
     cluster.loseAll();
-    LostCluster.empty(store);
+    Trees.empty(store);
     try (OutputStream file = Files.newOutputStream(store.resolve("etcd.snapshot." + (cases - 1)));
         ZipOutputStream out = new ZipOutputStream(file)) {
       out.putNextEntry(new ZipEntry("etcd-snapshot-server-1-1764547200"));
@@ -193,7 +195,7 @@ class RestoreIT {
   }
 
   private Path saveFullWithUsers() throws Exception {
-    cluster.nodes().all().forEach(n -> n.bin("e2d", "pause").orFail());
+    cluster.nodes().all().forEach(n -> n.e2d("pause").orFail());
     Node node = cluster.first();
     Content.raiseAlarm(node);
     node.etcdctl("user", "add", "root:secret").orFail();
@@ -208,7 +210,7 @@ class RestoreIT {
   private static void restoreUnlessBegun(Node node) {
     Commands.Result plan = node.ask("restore", "newest");
     if (plan.exit() == 0 && plan.out().contains("not encrypted")) {
-      node.bin("e2d", "restore", "newest", "--confirm", parsed(plan).get("planId").getAsString());
+      node.e2d("restore", "newest", "--confirm", parsed(plan).get("planId").getAsString());
     }
   }
 
@@ -253,12 +255,12 @@ class RestoreIT {
     cluster.first().put("mistake", "written by mistake");
     awaitPlan(node, base + "@" + Content.revision(cluster.first()));
 
-    JsonObject plan = parsed(node.bin("e2d", "restore", "--at", time, "-o", "json"));
+    JsonObject plan = parsed(node.e2d("restore", "--at", time, "-o", "json"));
     assertFalse(plan.get("done").getAsBoolean());
     assertEquals(planId, plan.get("planId").getAsString(), "the same state by time");
-    assertEquals(1, node.bin("e2d", "restore", backup, "--confirm", "0" + planId).exit());
+    assertEquals(1, node.e2d("restore", backup, "--confirm", "0" + planId).exit());
     assertEquals(id, cluster.clusterId(), "neither a plan nor a wrong ID changes anything");
-    node.bin("e2d", "restore", "--at", time, "--confirm", planId).orFail();
+    node.e2d("restore", "--at", time, "--confirm", planId).orFail();
 
     for (Node each : cluster.nodes().all()) {
       each.awaitStatus(
@@ -275,7 +277,7 @@ class RestoreIT {
       }
     }
     cluster.first().put("afterwards", "continues");
-    cluster.first().bin("e2d", "snapshot").orFail();
+    cluster.first().e2d("snapshot").orFail();
     assertEquals(
         Content.revision(cluster.first()),
         cluster.backups().get(0).getAsJsonObject().get("revision").getAsLong());
@@ -296,13 +298,12 @@ class RestoreIT {
     cluster.configure(settings.replace("200ms", "200ms, encryption: true"));
     for (Node each : cluster.nodes().all()) {
       await()
-          .atMost(Node.PATIENCE)
           .until(() -> each.ask("restore", backup).out().contains("is not encrypted"));
     }
     node.put("mistake", "written by mistake");
     String id = cluster.clusterId();
 
-    node.bin("e2d", "restore", backup, "--confirm", awaitPlan(node, backup)).orFail();
+    node.e2d("restore", backup, "--confirm", awaitPlan(node, backup)).orFail();
 
     for (Node each : cluster.nodes().all()) {
       each.awaitStatus(
@@ -339,7 +340,7 @@ class RestoreIT {
               waits(s).contains("e2d restore " + works)
                   && s.get("state").getAsString().equals("waiting"));
     }
-    node.bin("e2d", "restore", works, "--confirm", awaitPlan(node, works)).orFail();
+    node.e2d("restore", works, "--confirm", awaitPlan(node, works)).orFail();
 
     cluster.nodes().all().forEach(n -> n.awaitServing(3));
     assertEquals(before, cluster.content());
@@ -380,7 +381,6 @@ class RestoreIT {
   private static String awaitPlan(Node node, String backup) {
     Commands.Result plan =
         await(backup)
-            .atMost(Node.PATIENCE)
             .until(() -> node.ask("restore", backup), said -> said.exit() == 0);
     return parsed(plan).get("planId").getAsString();
   }

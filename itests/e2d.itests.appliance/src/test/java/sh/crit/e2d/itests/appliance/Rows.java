@@ -1,6 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.util.List;
 import java.util.Queue;
@@ -39,7 +40,7 @@ final class Rows implements AutoCloseable {
   }
 
   private static Commands.Result sql(PatroniPackages packages, String address, String text) {
-    return Commands.run(packages.command("psql", "-XqAt", "-d", address, "-c", text));
+    return Commands.attempt(packages.command("psql", "-XqAt", "-d", address, "-c", text));
   }
 
   /** Creates the table. */
@@ -71,7 +72,6 @@ final class Rows implements AutoCloseable {
   void awaitCommits(int more) {
     int before = committed.size();
     await("the client to be served")
-        .atMost(Node.PATIENCE)
         .until(() -> committed.size() >= before + more);
   }
 

@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +33,7 @@ class Screenshots {
   void healthyDegradedAndRecovering() throws IOException {
     Path images = Files.createDirectories(Distribution.sources().resolve("docs/images"));
     Path pki = dir.resolve("pki");
-    Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
+    Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
         .orFail();
     Files.createDirectories(dir.resolve("objects/backups"));
     try (RealS3 s3 = new RealS3(dir.resolve("objects"), dir.resolve("s3.log"));
@@ -48,7 +52,7 @@ class Screenshots {
       browser.driver.get(StatusPageIT.address(first, "url"));
       for (String order : List.of("move-leader", "defrag")) {
         // Writes for a minute; whether this machine is fast enough for them does not matter.
-        Commands.run(
+        Commands.attempt(
             List.of(
                 Distribution.etcd("etcdctl"),
                 "--endpoints",
@@ -94,7 +98,7 @@ class Screenshots {
   @Test
   void whatFillsTheDatabase() throws IOException, GeneralSecurityException {
     try (Node node =
-            new Node(dir.resolve("node"), "127.0.0.1", Ports.free(List.of("127.0.0.1")), "");
+            Node.of(dir.resolve("node"), Loopback.free(), "");
         GrpcClient client = new GrpcClient(node, Optional.empty());
         Chromium browser = new Chromium(dir.resolve("browser"))) {
       node.run();
@@ -104,7 +108,6 @@ class Screenshots {
       await()
           .pollInterval(Duration.ofMillis(500))
           .during(Duration.ofSeconds(75))
-          .atMost(Node.PATIENCE)
           .untilAsserted(load::round);
       load.deleteNamespace("shop");
       browser.emulate("screen", "light");

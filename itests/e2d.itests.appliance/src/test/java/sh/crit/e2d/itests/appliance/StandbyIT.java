@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -99,7 +103,7 @@ class StandbyIT {
     String tls = "";
     if (!PLAIN) {
       pki = Optional.of(dir.resolve("pki"));
-      Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", "" + pki.get()))
+      Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", "" + pki.get()))
           .orFail();
       tls = "caCert: %s/ca.crt%ncaKey: %s/ca.key%n".formatted(pki.get(), pki.get());
     }
@@ -144,7 +148,6 @@ class StandbyIT {
   private void awaitAll(ThreeNodes cluster, Predicate<GrpcClient> inNewRole) {
     for (Node node : cluster.all()) {
       await("the new role at " + node.clientUrl())
-          .atMost(Node.PATIENCE)
           .until(() -> inNewRole.test(clients.get(node)));
     }
     cluster.all().forEach(node -> node.awaitServing(3));
@@ -166,14 +169,13 @@ class StandbyIT {
     for (int i = 0; i < 200; i++) {
       first.send("range/" + i, "deleted in one operation", revision -> {});
     }
-    await().atMost(Node.PATIENCE).ignoreExceptions().until(() -> second.content().size() == 203);
+    await().ignoreExceptions().until(() -> second.content().size() == 203);
     first.deleteAll("range/");
     // Among so many deletions, a lease would be found unused only minutes later.
     awaitSame();
     first.revoke(revoked);
     awaitSame();
     await("a lease without keys to go")
-        .atMost(Node.PATIENCE)
         .ignoreExceptions()
         .until(() -> second.granted(revoked) == 0);
     assertTrue(isReadOnly(second));
@@ -182,7 +184,6 @@ class StandbyIT {
 
   private void awaitSame() {
     await()
-        .atMost(Node.PATIENCE)
         .ignoreExceptions()
         .untilAsserted(() -> assertEquals(first.content(), second.content()));
   }
@@ -192,7 +193,7 @@ class StandbyIT {
     Orders.awaitPlan(ordered, "no write is lost", "takeover");
     try (SteadyLoad load = new SteadyLoad(first, second, RATE)) {
       await()
-          .atMost(Node.PATIENCE.plusSeconds(SECONDS))
+          .atMost(Waits.PATIENCE.plusSeconds(SECONDS))
           .until(() -> load.arrived() >= RATE * (WARMUP_SECONDS + SECONDS));
       List<Long> revisions = load.arrivedRevisions();
       assertEquals(revisions.stream().sorted().toList(), revisions);
@@ -212,7 +213,6 @@ class StandbyIT {
     CompletableFuture<Orders.Done> order =
         CompletableFuture.supplyAsync(() -> Orders.carryOut(node, words, command));
     await("the first write")
-        .atMost(Node.PATIENCE)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> order.isCompletedExceptionally() || takesWrites(client));
     long written = System.nanoTime();
@@ -233,7 +233,6 @@ class StandbyIT {
       Queue<WatchResponse> answers = new ConcurrentLinkedQueue<>();
       second.watch(SteadyLoad.PREFIX, revision + 1, answers::add);
       await()
-          .atMost(Node.PATIENCE)
           .until(() -> answers.stream().anyMatch(answer -> answer.getCompactRevision() > lastSeen));
       assertTrue(answers.stream().allMatch(answer -> answer.getEventsCount() == 0));
     }
@@ -255,7 +254,7 @@ class StandbyIT {
 
   private void losesOnlyWhatThePlanNames(Node ordered) {
     try (SteadyLoad load = new SteadyLoad(second, first, RATE)) {
-      await().atMost(Node.PATIENCE).until(() -> load.arrived() >= RATE * (2 + WARMUP_SECONDS));
+      await().until(() -> load.arrived() >= RATE * (2 + WARMUP_SECONDS));
       west.all().forEach(Node::powerOff);
 
       JsonObject plan =

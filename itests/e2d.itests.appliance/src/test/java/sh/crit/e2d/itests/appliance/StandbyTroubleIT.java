@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,7 +39,6 @@ import sh.crit.e2d.testkit.room.Seats;
 @Seats(Seats.CLUSTER)
 class StandbyTroubleIT {
 
-  private static final String HOST = "127.0.0.1";
 
   @TempDir Path dir;
 
@@ -56,7 +59,7 @@ class StandbyTroubleIT {
     String settings =
         "snapshot: {file: '%s', interval: 1h, deltaInterval: 200ms}%n%s"
             .formatted(store(name), more);
-    Node node = new Node(dir.resolve(name), HOST, Ports.free(List.of(HOST)), settings);
+    Node node = Node.of(dir.resolve(name), Loopback.free(), settings);
     nodes.add(node);
     node.environment(environment);
     node.run();
@@ -65,7 +68,6 @@ class StandbyTroubleIT {
 
   private static void awaitValue(Node node, String key, String value) {
     await(key + " to be " + value)
-        .atMost(Node.PATIENCE)
         .ignoreExceptions()
         .until(() -> node.get(key).equals(value));
   }
@@ -89,10 +91,10 @@ class StandbyTroubleIT {
     String lease = primary.etcdctl("lease", "grant", "30").orFail().split(" ", -1)[1];
     primary.etcdctl("put", "lock", "of the old region", "--lease", lease).orFail();
     awaitValue(standby, "lock", "of the old region");
-    Node.kill9(primary.appliance().orElseThrow());
+    primary.killJvm();
     primary.put("lost", "never stored");
     primary.etcdctl("del", "gone").orFail();
-    Node.kill9(primary.etcd().orElseThrow());
+    primary.killEtcd();
 
     JsonObject rival = Orders.awaitPlan(other, "maximum data loss", "takeover", "--force");
     Orders.carryOut(standby, "maximum data loss", "takeover", "--force");
@@ -110,7 +112,6 @@ class StandbyTroubleIT {
   private static void comesBackFenced(Node primary) throws IOException {
     primary.run();
     await("the former primary to refuse")
-        .atMost(Node.PATIENCE)
         .pollInterval(Duration.ofMillis(100))
         .until(
             () -> {
@@ -184,10 +185,10 @@ class StandbyTroubleIT {
     awaitValue(standby, "key", "1");
     Orders.awaitFollowing(standby);
     servesPagesAndReadsOnly(standby);
-    Node.kill9(standby.appliance().orElseThrow());
+    standby.killJvm();
     Path hole = chunkOf(primary, "2");
     Path unused = chunkOf(primary, "3");
-    Node.kill9(primary.appliance().orElseThrow());
+    primary.killJvm();
     // Not earlier: a primary that finds its last chunk missing writes it again.
     Files.delete(hole);
 
@@ -221,10 +222,9 @@ class StandbyTroubleIT {
   /** Writes a value, and returns the chunk that it is stored in. */
   private Path chunkOf(Node primary, String value) {
     Set<Path> before =
-        await().atMost(Node.PATIENCE).ignoreExceptions().until(this::chunks, any -> true);
+        await().ignoreExceptions().until(this::chunks, any -> true);
     primary.put("key", value);
     return await()
-        .atMost(Node.PATIENCE)
         .ignoreExceptions()
         .until(
             () -> chunks().stream().filter(chunk -> !before.contains(chunk)).findAny(),
@@ -247,7 +247,7 @@ class StandbyTroubleIT {
             .matcher(Files.readString(Path.of("/proc/" + pid + "/cmdline")));
     assertTrue(url.find());
     Path keys = standby.files().readOnly();
-    Commands.run(
+    Commands.attempt(
             List.of(
                 Distribution.etcd("etcdctl"),
                 "--endpoints=" + url.group(1),

@@ -1,7 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -64,7 +67,7 @@ class StatusPageIT {
         });
     webhook.start();
     Path pki = dir.resolve("pki");
-    Commands.run(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
+    Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
         .orFail();
     cluster = new ThreeNodes(dir, "caCert: %s/ca.crt%ncaKey: %s/ca.key".formatted(pki, pki));
     for (int i = 0; i < 3; i++) {
@@ -98,7 +101,6 @@ class StatusPageIT {
   static String address(Node node, String field) {
     String json =
         await()
-            .atMost(Node.PATIENCE)
             .until(() -> node.ask("page").out(), out -> out.contains("\"" + field + "\": \"http"));
     return JsonParser.parseString(json).getAsJsonObject().get(field).getAsString();
   }
@@ -140,7 +142,7 @@ class StatusPageIT {
     // The next test needs the events of n3, which the witness can only fetch while n3 runs.
     browser.awaitText("#events", "resume → done");
     Node leader = leader();
-    String name = ThreeNodes.name(leader);
+    String name = leader.reports("node");
     awaitResolution();
     alerts.clear();
     browser.driver.executeScript(
@@ -153,7 +155,7 @@ class StatusPageIT {
     browser.awaitText("#sentence", name + " is unreachable; ");
     String told = (String) browser.driver.executeScript("return told");
     assertTrue(told.contains(name), told);
-    await().atMost(Node.PATIENCE).until(() -> !alerts.isEmpty());
+    await().until(() -> !alerts.isEmpty());
     leader.run();
     browser.awaitText("#sentence", "Healthy");
     awaitResolution();
@@ -165,7 +167,6 @@ class StatusPageIT {
 
   private void awaitResolution() {
     await()
-        .atMost(Node.PATIENCE)
         .until(
             () ->
                 alerts.isEmpty()
@@ -182,10 +183,10 @@ class StatusPageIT {
     browser.driver.get(address(witness, "url"));
     browser.awaitText("#sentence", "Healthy");
 
-    Node.kill9(witness.appliance().orElseThrow());
+    witness.killJvm();
     browser.awaitText("#offline", "does not answer");
     witness.run();
-    await().atMost(Node.PATIENCE).until(() -> browser.text("#offline").isEmpty());
+    await().until(() -> browser.text("#offline").isEmpty());
 
     browser.driver.navigate().refresh();
     browser.awaitText("#events", "Healthy");

@@ -1,6 +1,6 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import io.etcd.jetcd.api.Event;
 import java.util.List;
@@ -78,6 +78,6 @@ final class SteadyLoad implements AutoCloseable {
   @Override
   public void close() {
     ended.countDown();
-    await().atMost(Node.PATIENCE).until(() -> !thread.isAlive());
+    await().until(() -> !thread.isAlive());
   }
 }

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,12 +29,12 @@ class SystemPackagesIT {
   void anUpgradeReplacesAvailablePluginsAndKeepsOthers() throws IOException {
     List<String> install =
         List.of(Distribution.home().resolve("install").toString(), "--root", dir.toString());
-    Commands.run(install).orFail();
+    Commands.attempt(install).orFail();
     Path plugins = dir.resolve("usr/lib/e2d/plugins");
     Path own = Files.writeString(plugins.resolve("own.jar"), "kept");
     Path shipped = Files.writeString(plugins.resolve("available/e2d.cloud.google.jar"), "older");
 
-    Commands.run(install).orFail();
+    Commands.attempt(install).orFail();
 
     assertEquals("kept", Files.readString(own));
     assertEquals(
@@ -45,7 +47,7 @@ class SystemPackagesIT {
   @Test
   void aStrictMaskOfRootHidesNothingFromTheService() throws IOException {
     String install = Distribution.home().resolve("install").toString();
-    Commands.run(List.of("sh", "-c", "umask 077 && \"$0\" --root \"$1\"", install, dir.toString()))
+    Commands.attempt(List.of("sh", "-c", "umask 077 && \"$0\" --root \"$1\"", install, dir.toString()))
         .orFail();
     List<String> hidden;
     try (Stream<Path> files = Files.walk(dir.resolve("usr"))) {
@@ -71,7 +73,7 @@ class SystemPackagesIT {
   void classArchivesAreMadeWithoutStartingPlugins() throws IOException {
     Path home = Distribution.copy(dir.resolve("home"));
     PluginJar.drop(PluginJar.ending(dir), home.resolve("plugins"), "ending.jar");
-    Commands.run(List.of(home.resolve("lib/make-archives").toString())).orFail();
+    Commands.attempt(List.of(home.resolve("lib/make-archives").toString())).orFail();
   }
 
   @Test
@@ -79,7 +81,7 @@ class SystemPackagesIT {
     String page =
         Files.readString(TOP.resolve("distribution/src/system/man/e2d.8")).replace("\\-", "-");
     List<String> verbs =
-        Commands.run(List.of(Distribution.bin("e2d"), "help"))
+        Commands.attempt(List.of(Distribution.bin("e2d"), "help"))
             .orFail()
             .lines()
             .filter(line -> line.startsWith("  "))
@@ -95,7 +97,7 @@ class SystemPackagesIT {
   void prometheusAcceptsTheAlertRules() throws IOException {
     assumeTrue(there("promtool"), "promtool is not installed");
     Path rules = TOP.resolve("docs/alerts.yml");
-    String said = Commands.run(List.of("promtool", "check", "rules", rules.toString())).orFail();
+    String said = Commands.attempt(List.of("promtool", "check", "rules", rules.toString())).orFail();
     long count = Files.readAllLines(rules).stream().filter(l -> l.contains("- alert:")).count();
     assertTrue(said.contains("SUCCESS: " + count + " rules found"), said);
   }
@@ -104,7 +106,7 @@ class SystemPackagesIT {
   void theArchiveHasNoFilesForOneJavaOnly() {
     assumeTrue(Files.exists(Path.of(Distribution.etcd("3.6"))), "a quick build makes no archive");
     Path archive = Path.of(Distribution.home() + ".tar.gz");
-    String names = Commands.run(List.of("tar", "-tzf", archive.toString())).orFail();
+    String names = Commands.attempt(List.of("tar", "-tzf", archive.toString())).orFail();
     assertTrue(names.contains("/lib/make-archives\n"), names);
     assertTrue(names.contains("/install\n"), names);
     assertFalse(names.contains(".jsa"), names);

@@ -1,7 +1,13 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Distribution;
+import java.util.Map;
 import static java.util.stream.Collectors.joining;
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.gson.JsonElement;
@@ -36,7 +42,7 @@ final class ThreeNodes implements AutoCloseable {
   ThreeNodes(Path dir, String more) {
     Ports ports = Ports.free(HOSTS);
     peers = HOSTS.stream().map(h -> h + ":" + ports.gossip()).collect(joining(", "));
-    nodes = HOSTS.stream().map(h -> new Node(dir.resolve(h), h, ports, settings(h, more))).toList();
+    nodes = HOSTS.stream().map(h -> Node.of(dir.resolve(h), new Loopback(h, ports), settings(h, more))).toList();
   }
 
   private String settings(String host, String more) {
@@ -63,7 +69,7 @@ final class ThreeNodes implements AutoCloseable {
   void form() {
     nodes.forEach(Node::run);
     nodes.forEach(n -> n.awaitServing(3));
-    clusterId = clusterId(nodes.get(0));
+    clusterId = nodes.get(0).reports("clusterId");
     nodes.get(0).put("kept", "through all changes");
   }
 
@@ -79,7 +85,6 @@ final class ThreeNodes implements AutoCloseable {
         etcds.add(startByHand(node, founders));
       }
       await("the cluster that exists")
-          .atMost(Node.PATIENCE)
           .until(() -> nodes.get(0).etcdctl("put", "kept", "through all changes").exit() == 0);
       for (int i = 0; i < nodes.size(); i++) {
         etcds.get(i).destroy();
@@ -91,7 +96,7 @@ final class ThreeNodes implements AutoCloseable {
     } finally {
       etcds.forEach(Process::destroyForcibly);
     }
-    clusterId = clusterId(nodes.get(0));
+    clusterId = nodes.get(0).reports("clusterId");
     assertWhole();
   }
 
@@ -99,8 +104,8 @@ final class ThreeNodes implements AutoCloseable {
     return "by-hand-" + nodes.indexOf(node);
   }
 
-  private Process startByHand(Node node, String founders) throws IOException {
-    return new ProcessBuilder(
+  private Process startByHand(Node node, String founders) {
+    return Commands.start(List.of(
             Distribution.etcd("etcd"),
             "--name=" + byHand(node),
             "--data-dir=" + node.dataDir(),
@@ -108,10 +113,7 @@ final class ThreeNodes implements AutoCloseable {
             "--listen-peer-urls=" + node.peerUrl(),
             "--initial-advertise-peer-urls=" + node.peerUrl(),
             "--listen-client-urls=" + node.clientUrl(),
-            "--advertise-client-urls=" + node.clientUrl())
-        .redirectErrorStream(true)
-        .redirectOutput(node.config().resolveSibling("by-hand.log").toFile())
-        .start();
+            "--advertise-client-urls=" + node.clientUrl()), Map.of(), node.config().resolveSibling("by-hand.log"));
   }
 
   List<Node> all() {
@@ -123,14 +125,6 @@ final class ThreeNodes implements AutoCloseable {
     return clusterId;
   }
 
-  static String clusterId(Node node) {
-    return node.status().orElseThrow().get("clusterId").getAsString();
-  }
-
-  static String name(Node node) {
-    return node.status().orElseThrow().get("node").getAsString();
-  }
-
   /**
    * Checks that all three nodes serve in the cluster that was formed first, and that nothing is
    * lost.
@@ -138,7 +132,7 @@ final class ThreeNodes implements AutoCloseable {
   void assertWhole() {
     nodes.forEach(n -> n.awaitServing(3));
     for (Node node : nodes) {
-      assertEquals(clusterId, clusterId(node));
+      assertEquals(clusterId, node.reports("clusterId"));
       assertEquals("through all changes", node.get("kept"));
     }
   }

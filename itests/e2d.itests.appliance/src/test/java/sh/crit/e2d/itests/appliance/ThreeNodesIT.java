@@ -1,7 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
 import static java.util.stream.Collectors.joining;
-import static org.awaitility.Awaitility.await;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -61,10 +64,7 @@ class ThreeNodesIT {
     int known = index < 3 ? 3 : HOSTS.size();
     String peers = IntStream.range(0, known).mapToObj(this::peer).collect(joining(", "));
     Node node =
-        new Node(
-            dir.resolve("node" + index),
-            HOSTS.get(index),
-            ports,
+        Node.of(dir.resolve("node" + index), new Loopback(HOSTS.get(index), ports),
             "requiredClusterSize: 3%ndiscovery:%n  initialPeers: [%s]".formatted(peers));
     all.add(node);
     return node;
@@ -88,30 +88,29 @@ class ThreeNodesIT {
   @Order(1)
   void afterAPowerFailureEtcdStartsFirst() throws IOException {
     nodes.forEach(
-        n -> await().atMost(Node.PATIENCE).until(() -> Files.exists(n.files().etcdRestart())));
+        n -> await().until(() -> Files.exists(n.files().etcdRestart())));
     nodes.forEach(Node::powerOff);
 
     Node first = nodes.get(0);
     first.run();
-    await().atMost(Node.PATIENCE).until(() -> first.output().contains("started first"));
-    assertTrue(first.output().contains("etcd was started first"), first.output());
+    await().until(() -> first.log().contains("started first"));
+    assertTrue(first.log().contains("etcd was started first"), first.log());
     nodes.subList(1, 3).forEach(Node::run);
 
     nodes.forEach(n -> n.awaitServing(3));
     assertEquals("1", nodes.get(1).get("first"));
     assertEquals(clusterId, clusterId(nodes.get(0)));
 
-    await().atMost(Node.PATIENCE).until(() -> Files.exists(first.files().etcdRestart()));
+    await().until(() -> Files.exists(first.files().etcdRestart()));
     String before = Files.readString(first.files().etcdRestart());
-    assertEquals(0, first.bin("e2d", "config", "set", "snapshot.interval", "7m").exit());
+    assertEquals(0, first.e2d("config", "set", "snapshot.interval", "7m").exit());
     await()
-        .atMost(Node.PATIENCE)
         .ignoreException(NoSuchFileException.class)
         .until(() -> !Files.readString(first.files().etcdRestart()).equals(before));
     first.powerOff();
     first.run();
     first.awaitServing(3);
-    assertTrue(first.output().contains("etcd was started first"), first.output());
+    assertTrue(first.log().contains("etcd was started first"), first.log());
   }
 
   @Test
@@ -120,7 +119,7 @@ class ThreeNodesIT {
     Node node = nodes.get(2);
     ProcessHandle etcd = node.etcd().orElseThrow();
 
-    Node.kill9(node.appliance().orElseThrow());
+    node.killJvm();
 
     node.put("orphan", "served");
     assertEquals(3, node.bin("status").exit());
@@ -172,7 +171,7 @@ class ThreeNodesIT {
   void anotherClusterSizeIsRefusedOnBothSides() {
     String peers = IntStream.range(0, 4).mapToObj(this::peer).collect(joining(", "));
     String settings = "requiredClusterSize: 5%ndiscovery:%n  initialPeers: [%s]".formatted(peers);
-    try (Node odd = new Node(dir.resolve("odd"), HOSTS.get(3), ports, settings)) {
+    try (Node odd = Node.of(dir.resolve("odd"), new Loopback(HOSTS.get(3), ports), settings)) {
       odd.run();
 
       awaitRefusal(odd);
@@ -185,7 +184,6 @@ class ThreeNodesIT {
 
   private static void awaitRefusal(Node node) {
     await()
-        .atMost(Node.PATIENCE)
         .until(
             () -> node.ask("plan").out(),
             plan ->
@@ -212,7 +210,7 @@ class ThreeNodesIT {
     List<String> names = nodes.stream().map(ThreeNodesIT::name).toList();
     for (Node node : nodes) {
       assertEquals(0, node.stop().exit());
-      assertTrue(node.appliance().isEmpty() && node.etcd().isEmpty());
+      assertTrue(node.jvm().isEmpty() && node.etcd().isEmpty());
     }
     List<Node> others = List.of(node(3), node(4), node(5));
     others.forEach(Node::run);

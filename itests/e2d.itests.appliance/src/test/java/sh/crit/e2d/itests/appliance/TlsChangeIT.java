@@ -1,6 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +41,7 @@ class TlsChangeIT {
             pki.toString(),
             "--hosts",
             "127.0.0.1,127.0.0.2,127.0.0.3");
-    Commands.run(init).orFail();
+    Commands.attempt(init).orFail();
     cluster = new ThreeNodes(dir);
     cluster.form();
   }
@@ -81,12 +84,11 @@ class TlsChangeIT {
   private static void exchange(Node node, Map<String, String> environment) {
     long etcd =
         await("a running etcd")
-            .atMost(Node.PATIENCE)
             .until(node::etcd, Optional::isPresent)
             .orElseThrow()
             .pid();
-    node.bin("e2d", "detach").orFail();
-    await().atMost(Node.PATIENCE).until(() -> node.appliance().isEmpty());
+    node.e2d("detach").orFail();
+    await().until(() -> node.jvm().isEmpty());
     assertEquals(etcd, node.etcd().orElseThrow().pid());
     node.environment(environment);
     node.run();
@@ -112,14 +114,14 @@ class TlsChangeIT {
           0,
           node.etcdctl("--command-timeout=5s", "get", "kept").exit(),
           "clients without TLS are refused");
-      assertEquals(cluster.clusterId(), ThreeNodes.clusterId(node));
+      assertEquals(cluster.clusterId(), node.reports("clusterId"));
     }
   }
 
   private String read(String key) {
     List<String> line = new ArrayList<>(etcdctl("https"));
     line.addAll(List.of("get", key, "--print-value-only"));
-    return Commands.run(line, Map.of(), "").orFail().trim();
+    return Commands.attempt(line, Map.of(), "").orFail().trim();
   }
 
   private List<String> etcdctl(String scheme) {

@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Loopback;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands when files of the node are missing or damaged, or its process is suspended. */
 @Tag("long")
 class TroubledNodeIT {
-  private static final String HOST = "127.0.0.1";
 
   @TempDir Path dir;
   private final List<ProcessHandle> processes = new ArrayList<>();
@@ -26,10 +28,10 @@ class TroubledNodeIT {
 
   @BeforeEach
   void start() {
-    node = new Node(dir, HOST, Ports.free(List.of(HOST)), "name: solo");
+    node = Node.of(dir, Loopback.free(), "name: solo");
     node.start();
     node.awaitServing(1);
-    processes.add(node.appliance().orElseThrow());
+    processes.add(node.jvm().orElseThrow());
     processes.add(node.etcd().orElseThrow());
   }
 
@@ -87,11 +89,11 @@ class TroubledNodeIT {
   @Test
   void aSuspendedApplianceIsReportedWithoutWaiting() {
     String pid = Long.toString(processes.get(0).pid());
-    Commands.run(List.of("kill", "-STOP", pid)).orFail();
+    Commands.attempt(List.of("kill", "-STOP", pid)).orFail();
 
-    Commands.Result status = node.bin("e2d", "status", "--timeout", "1");
+    Commands.Result status = node.e2d("status", "--timeout", "1");
     Commands.Result stop = node.stop();
-    Commands.run(List.of("kill", "-CONT", pid)).orFail();
+    Commands.attempt(List.of("kill", "-CONT", pid)).orFail();
 
     assertEquals(1, status.exit());
     assertTrue(status.err().contains("kill -CONT " + pid), status.err());
@@ -106,6 +108,6 @@ class TroubledNodeIT {
   }
 
   private static void remove(Path directory) {
-    Commands.run(List.of("rm", "-rf", directory.toString())).orFail();
+    Commands.attempt(List.of("rm", "-rf", directory.toString())).orFail();
   }
 }

@@ -1,6 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Trees;
+import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -53,7 +57,6 @@ class VersionsIT {
         client.assertKept(cluster.all().get(0).get(client.key()));
       }
       await("equal data")
-          .atMost(Node.PATIENCE)
           .until(() -> cluster.all().stream().map(Content::hash).distinct().count() == 1);
     }
   }
@@ -78,7 +81,7 @@ class VersionsIT {
   }
 
   private static String version(Path etcd) {
-    String said = Commands.run(List.of(etcd.toString(), "--version")).orFail();
+    String said = Commands.attempt(List.of(etcd.toString(), "--version")).orFail();
     return said.lines().findFirst().orElseThrow().replace("etcd Version: ", "");
   }
 
@@ -89,7 +92,7 @@ class VersionsIT {
   /** As a learner at first: some versions forget later that a member was promoted. */
   private static void joinAnew(Node node) throws IOException {
     node.powerOff();
-    LostCluster.delete(node.files().member());
+    Trees.delete(node.files().member());
     node.run();
     node.awaitServing(3);
   }
@@ -102,7 +105,7 @@ class VersionsIT {
     for (Node node : nodes) {
       String plan = node.ask("upgrade", etcd.toString()).orFail();
       String id = JsonParser.parseString(plan).getAsJsonObject().get("planId").getAsString();
-      done = node.bin("e2d", "upgrade", etcd.toString(), "--confirm", id).orFail();
+      done = node.e2d("upgrade", etcd.toString(), "--confirm", id).orFail();
     }
     assertTrue(done.contains("all members run etcd " + version(etcd).substring(0, 3)), done);
     cluster.assertWhole();

@@ -1,6 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
-import static org.awaitility.Awaitility.await;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +31,7 @@ final class Writers implements AutoCloseable {
   private final Set<String> answered = ConcurrentHashMap.newKeySet();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(Node.PATIENCE).build();
+  private final HttpClient client = HttpClient.newBuilder().connectTimeout(Waits.PATIENCE).build();
 
   Writers(List<Node> nodes) {
     for (Node node : nodes) {
@@ -54,7 +56,7 @@ final class Writers implements AutoCloseable {
     String body = "{\"key\": \"%s\", \"value\": \"%s\"}".formatted(base64(key), base64(value));
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(url + "/v3/kv/put"))
-            .timeout(Node.PATIENCE)
+            .timeout(Waits.PATIENCE)
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     sent.incrementAndGet();
@@ -76,7 +78,6 @@ final class Writers implements AutoCloseable {
   void awaitAnswers() {
     answered.clear();
     await("a write to each node")
-        .atMost(Node.PATIENCE)
         .until(() -> answered.size() == threads.size());
   }
 

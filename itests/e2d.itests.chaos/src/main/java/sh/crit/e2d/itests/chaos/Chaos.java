@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.chaos;
 
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.chaos;
 
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Trees;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -15,7 +17,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.history.Audit;
 import sh.crit.e2d.itests.chaos.history.History;
 import sh.crit.e2d.itests.chaos.history.Load;

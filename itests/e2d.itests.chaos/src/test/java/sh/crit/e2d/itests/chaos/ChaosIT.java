@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos;
 
+import sh.crit.e2d.itests.harness.Commands;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos;
 
+import sh.crit.e2d.itests.harness.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos;
 
+import sh.crit.e2d.itests.harness.Commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.cluster;
+package sh.crit.e2d.itests.harness;
 
 import com.google.protobuf.ByteString;
 import io.grpc.netty.GrpcSslContexts;

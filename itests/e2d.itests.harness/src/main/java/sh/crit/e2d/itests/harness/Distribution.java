@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.appliance;
+package sh.crit.e2d.itests.harness;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -8,10 +8,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
 /** The unpacked appliance under test. */
-final class Distribution {
+public final class Distribution {
   private Distribution() {}
 
-  static Path home() {
+  public static Path home() {
     String dir = System.getProperty("e2d.distribution.dir", "");
     Path home = Path.of(dir);
     if (dir.isEmpty() || !Files.isExecutable(home.resolve("bin/e2d"))) {
@@ -22,7 +22,7 @@ final class Distribution {
   }
 
   /** Returns the sources from which it was built. */
-  static Path sources() {
+  public static Path sources() {
     Path directory = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(directory.resolve(".mvn"))) {
       directory = directory.getParent();
@@ -31,7 +31,7 @@ final class Distribution {
   }
 
   /** Returns a copy for a test that changes the appliance. */
-  static Path copy(Path to) throws IOException {
+  public static Path copy(Path to) throws IOException {
     Path from = home();
     try (Stream<Path> all = Files.walk(from)) {
       for (Path each : all.filter(p -> !p.startsWith(from.resolve("run"))).toList()) {
@@ -63,16 +63,16 @@ final class Distribution {
     }
   }
 
-  static String bin(String command) {
+  public static String bin(String command) {
     return home().resolve("bin").resolve(command).toString();
   }
 
-  static String etcd(String tool) {
+  public static String etcd(String tool) {
     return home().resolve("etcd").resolve(tool).toString();
   }
 
   /** The etcd that a new cluster gets. */
-  static Path newestEtcd() {
+  public static Path newestEtcd() {
     Path newer = Path.of(etcd("3.6/etcd"));
     return Files.exists(newer) ? newer : Path.of(etcd("etcd"));
   }

@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.cluster;
+package sh.crit.e2d.itests.harness;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.AuthGrpc;
@@ -56,7 +56,8 @@ public final class EtcdConnection implements AutoCloseable {
     this(address, port, Access.OPEN);
   }
 
-  EtcdConnection(String address, int port, Access access) {
+  /** Connects at the first call. */
+  public EtcdConnection(String address, int port, Access access) {
     this.address = address;
     this.port = port;
     this.access = access;
@@ -149,7 +150,7 @@ public final class EtcdConnection implements AutoCloseable {
   }
 
   /** Says whether etcd has users now, and forgets the token, as a client does that is restarted. */
-  void useLogin(boolean wanted) {
+  public void useLogin(boolean wanted) {
     logsIn = wanted;
     token = "";
   }
@@ -172,7 +173,7 @@ public final class EtcdConnection implements AutoCloseable {
   }
 
   /** Uses another address from the next call on. */
-  synchronized void moveTo(String newAddress) {
+  public synchronized void moveTo(String newAddress) {
     address = newAddress;
     renew(channel);
   }

@@ -1,9 +1,14 @@
-package sh.crit.e2d.itests.appliance;
-
-import static org.awaitility.Awaitility.await;
-
+package sh.crit.e2d.itests.harness;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
+import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.testkit.room.Booking;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
@@ -13,238 +18,196 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.pollinterval.PollInterval;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
-import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.spi.command.Call;
-import sh.crit.e2d.testkit.room.Booking;
 
-/** One appliance on one loopback address, controlled by its commands like a user does. */
-final class Node implements AutoCloseable {
-  /** These machines are slow and shared; a condition that holds is noticed at once anyway. */
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+/** One packaged e2d on a machine, controlled by its commands as a user does. */
+public class Node implements AutoCloseable {
+  private static final Pattern CONFIRMATION =
+      Pattern.compile("to confirm: e2d (.*?--confirm \\w+)");
 
-  /** Asking costs a node more than waiting does, so a long wait asks less often. */
-  private static final PollInterval POLL =
-      (count, before) -> Duration.ofMillis(Math.min(100L * count, 800));
-
-  /** The nodes of this JVM that were started, and not closed since. */
+  /** The nodes on loopback that this JVM has started, and not closed since. */
   private static final Set<Node> STARTED = ConcurrentHashMap.newKeySet();
 
-  static {
-    Awaitility.setDefaultPollInterval(POLL);
-  }
-
   private final Path dir;
-  private final String host;
-  private final Ports ports;
-  private Map<String, String> environment = Map.of();
-  private Process foreground;
-  private Path home = Distribution.home();
+  private final Path config;
+  private final Path dataDir;
+  private final Machine machine;
+  private volatile Path home;
+  private volatile List<String> wrapper = List.of();
+  private volatile Map<String, String> environment = Map.of();
+  private volatile Process process;
+  private volatile long startedNanos;
 
   /**
-   * Creates it.
+   * Creates a node without a configuration.
    *
-   * @param dir of its own, for configuration, data and output
-   * @param host its loopback address
-   * @param ports the cluster's ports
-   * @param settings further lines of its configuration
+   * @param home the unpacked appliance
+   * @param dir for its output
    */
-  Node(Path dir, String host, Ports ports, String settings) {
-    this.dir = dir;
-    this.host = host;
-    this.ports = ports;
-    configure(settings);
+  public Node(Path home, Path dir, Path config, Path dataDir, Machine machine) {
+    this.home = home;
+    this.dir = Trees.make(dir);
+    this.config = config;
+    this.dataDir = dataDir;
+    this.machine = machine;
   }
 
-  /** Writes a new configuration. */
-  void configure(String settings) {
-    configureOnly(
-        "dataDir: %s%nhost: %s%nclientAddr: %s:%d%npeerAddr: %s:%d%ngossipAddr: %s:%d%n%s%n"
-            .formatted(
-                dataDir(),
-                host,
-                host,
-                ports.client(),
-                host,
-                ports.peer(),
-                host,
-                ports.gossip(),
-                settings));
+  /** Creates a node of the appliance under test, with all its files in one directory. */
+  public static Node of(Path dir, Machine machine, String settings) {
+    Node node =
+        new Node(Distribution.home(), dir, dir.resolve("e2d.yaml"), dir.resolve("data"), machine);
+    node.configure(settings);
+    return node;
   }
 
-  /** Writes a configuration to which nothing is added. */
-  void configureOnly(String text) {
-    try {
-      Files.createDirectories(dir);
-      Files.writeString(config(), text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Writes a configuration with its data directory, its addresses, and these lines. */
+  public void configure(String settings) {
+    configureOnly("dataDir: %s%n%s%s%n".formatted(dataDir, machine.settings(), settings));
+  }
+
+  /** Replaces the configuration atomically with a text to which nothing is added. */
+  public void configureOnly(String text) {
+    Trees.replace(config, text);
   }
 
   /** Writes the configuration of a companion, which has no addresses of its own. */
-  Node asCompanion(String settings) {
-    configureOnly("dataDir: %s%nlisten: {web: off}%n%s%n".formatted(dataDir(), settings));
+  public void asCompanion(String settings) {
+    configureOnly("dataDir: %s%nlisten: {web: off}%n%s%n".formatted(dataDir, settings));
+  }
+
+  /** Uses another unpacked appliance from now on. */
+  public Node in(Path otherHome) {
+    home = otherHome;
     return this;
   }
 
-  /** Uses its own copy of the appliance from now on. */
-  Node in(Path ownHome) {
-    home = ownHome;
-    return this;
-  }
-
-  private String program(String command) {
-    return home.resolve("bin").resolve(command).toString();
-  }
-
-  Path plugins() {
-    return home.resolve("plugins");
-  }
-
-  /** Returns the reported state of a plugin file, empty if it is not reported or nobody answers. */
-  Optional<JsonObject> plugin(String file) {
-    Commands.Result result = ask("plugins");
-    if (!result.out().startsWith("[")) {
-      return Optional.empty();
-    }
-    return JsonParser.parseString(result.out()).getAsJsonArray().asList().stream()
-        .map(JsonElement::getAsJsonObject)
-        .filter(p -> p.get("file").getAsString().equals(file))
-        .findFirst();
-  }
-
-  JsonObject awaitPlugin(String file, String state, String version) {
-    return awaitPlugin(file, state, version, any -> true);
-  }
-
-  JsonObject awaitPlugin(
-      String file, String state, String version, Predicate<JsonObject> condition) {
-    return await(host + " to have " + file + " " + state + " " + version)
-        .atMost(PATIENCE)
-        .until(
-            () -> plugin(file),
-            found ->
-                found
-                    .filter(p -> p.get("state").getAsString().equals(state))
-                    .filter(p -> p.get("version").getAsString().equals(version))
-                    .filter(condition)
-                    .isPresent())
-        .orElseThrow();
-  }
-
-  /** Waits until the plugin is no longer reported. */
-  void awaitNoPlugin(String file) {
-    await(host + " to be without " + file)
-        .atMost(PATIENCE)
-        .until(() -> ask("plugins").out().startsWith("[") && plugin(file).isEmpty());
-  }
-
-  String host() {
-    return host;
-  }
-
-  Path config() {
-    return dir.resolve("e2d.yaml");
-  }
-
-  Path dataDir() {
-    return dir.resolve("data");
-  }
-
-  NodeFiles files() {
-    return new NodeFiles(dataDir());
-  }
-
-  String clientUrl() {
-    return clientUrl("http");
-  }
-
-  String clientUrl(String scheme) {
-    return scheme + "://" + host + ":" + ports.client();
-  }
-
-  String peerUrl() {
-    return "http://" + host + ":" + ports.peer();
-  }
-
-  /** Sets the environment of the appliance from its next start on. */
-  void environment(Map<String, String> variables) {
+  /** Sets the variables that {@link #run} passes from now on. */
+  public void environment(Map<String, String> variables) {
     environment = Map.copyOf(variables);
   }
 
-  /** Runs {@code bin/e2d run} in the foreground of a child process. */
-  void run() {
-    takeSeat();
-    try {
-      ProcessBuilder builder = new ProcessBuilder(program("e2d"), "run", "-c", config().toString());
-      builder.environment().keySet().removeIf(k -> k.startsWith("E2D_") || k.startsWith("OS_"));
-      // Most appliances of tests end before the second compiler pays.
-      builder.environment().put("E2D_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
-      builder.environment().putAll(environment);
-      foreground =
-          builder
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(dir.resolve("output.log").toFile()))
-              .start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Puts a command before all later ones of this node, which gives them mounts or variables. */
+  public void within(List<String> command) {
+    wrapper = List.copyOf(command);
   }
 
+  public Path home() {
+    return home;
+  }
+
+  public Path config() {
+    return config;
+  }
+
+  public Path dataDir() {
+    return dataDir;
+  }
+
+  public NodeFiles files() {
+    return new NodeFiles(dataDir);
+  }
+
+  /** Returns the file with the output of {@link #run}. */
+  public Path output() {
+    return dir.resolve("output.log");
+  }
+
+  /** Returns the text of that file. */
+  public String log() {
+    return Files.exists(output()) ? Trees.read(output()) : "";
+  }
+
+  public String address() {
+    return machine.address();
+  }
+
+  public String clientUrl() {
+    return clientUrl(scheme());
+  }
+
+  public String clientUrl(String scheme) {
+    return scheme + "://" + machine.inUrl() + ":" + machine.ports().client();
+  }
+
+  /** Returns the URL that identifies its member. */
+  public String peerUrl() {
+    return scheme() + "://" + machine.inUrl() + ":" + machine.ports().peer();
+  }
+
+  /** Returns the scheme of its URLs. */
+  protected String scheme() {
+    return "http";
+  }
+
+  /** Returns the command line that runs a command within the limits of its machine. */
+  protected List<String> confine(List<String> line) {
+    return line;
+  }
+
+  /** Starts {@code e2d run} as a child process. */
+  public void run() {
+    takeSeat();
+    Map<String, String> variables = new HashMap<>();
+    if (machine instanceof Loopback) {
+      // Most nodes of tests end before the second compiler pays.
+      variables.put("E2D_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    }
+    variables.putAll(environment);
+    startedNanos = System.nanoTime();
+    process = Commands.start(confine(command("e2d", "run")), variables, output());
+  }
+
+  /** A test class books a seat for each node that it runs on loopback. */
   private void takeSeat() {
-    long others = STARTED.stream().filter(node -> !node.equals(this) && node.runs()).count();
-    Booking.current().require((int) others + 1);
-    STARTED.add(this);
+    if (machine instanceof Loopback) {
+      long others = STARTED.stream().filter(node -> !node.equals(this) && node.runs()).count();
+      Booking.current().require((int) others + 1);
+      STARTED.add(this);
+    }
   }
 
   private boolean runs() {
-    return (foreground != null && foreground.isAlive()) || appliance().isPresent();
+    return isOn() || jvm().isPresent();
   }
 
-  /** Waits for the end of an appliance that gives up, and returns its exit code. */
-  int awaitExit() {
-    return await(host + " to end")
-        .atMost(PATIENCE)
-        .until(() -> foreground, process -> !process.isAlive())
-        .exitValue();
+  /** Whether the process of {@link #run} is alive. */
+  public boolean isOn() {
+    return process != null && process.isAlive();
   }
 
-  Commands.Result bin(String command, String... arguments) {
-    String verb = command.equals("e2d") && arguments.length > 0 ? arguments[0] : command;
-    if (verb.equals("start") || verb.equals("run")) {
-      takeSeat();
-    }
-    List<String> line = new ArrayList<>(List.of(program(command)));
-    line.addAll(List.of(arguments));
-    line.addAll(List.of("-c", config().toString()));
-    return Commands.run(line);
+  /** Returns the time since the last {@link #run}. */
+  public Duration sinceStart() {
+    return Waits.since(startedNanos);
+  }
+
+  /** Waits for the end of the process of {@link #run}, and returns its exit code. */
+  public int awaitExit() {
+    Waits.until("the end of " + this, () -> !isOn());
+    return process.exitValue();
   }
 
   /**
    * Runs {@code bin/start} of the only node of a cluster. That command stops waiting after some
    * seconds, but on a slower machine the node starts nevertheless.
    */
-  Commands.Result start() {
+  public Commands.Result start() {
     Commands.Result result = bin("start");
     if (result.exit() == 1) {
       try {
         awaitServing(1);
       } catch (ConditionTimeoutException e) {
-        throw new AssertionError(result.out() + result.err(), e);
+        throw new IllegalStateException(result.output(), e);
       }
     } else {
       result.orFail();
@@ -252,21 +215,72 @@ final class Node implements AutoCloseable {
     return result;
   }
 
-  Commands.Result stop() {
+  /** Runs {@code bin/stop}. */
+  public Commands.Result stop() {
     return bin("stop");
+  }
+
+  /** Runs a command of e2d to its end. */
+  public Commands.Result e2d(String... words) {
+    return bin("e2d", words);
+  }
+
+  /** Runs a script of {@code bin/} to its end, and keeps its answer beside the node's output. */
+  public Commands.Result bin(String script, String... words) {
+    String verb = script.equals("e2d") && words.length > 0 ? words[0] : script;
+    if (verb.equals("start") || verb.equals("run")) {
+      takeSeat();
+    }
+    Commands.Result result = Commands.attempt(command(script, words));
+    String entry = "%s %s %s%n%s%n".formatted(Instant.now(), script, List.of(words), result.output());
+    try {
+      Files.writeString(dir.resolve("commands.log"), entry, CREATE, APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return result;
+  }
+
+  /** Runs a command, and the confirmation that it prints if it shows a plan. */
+  public Commands.Result confirm(String... words) {
+    Commands.Result result = e2d(words);
+    Matcher plan = CONFIRMATION.matcher(result.output());
+    return result.exit() == 0 && plan.find() ? e2d(plan.group(1).split(" ", -1)) : result;
+  }
+
+  /** Starts a command that a power failure of its machine kills. */
+  public Process startCommand(String... words) {
+    return Commands.start(confine(command("e2d", words)));
+  }
+
+  private List<String> command(String script, String... arguments) {
+    List<String> words = List.of(arguments);
+    List<String> line = new ArrayList<>(machine.prefix());
+    line.addAll(wrapper);
+    line.add(home.resolve("bin").resolve(script).toString());
+    // The shell takes all words after its flags as its line.
+    int flags = words.indexOf("shell") == 0 ? 1 : words.size();
+    line.addAll(words.subList(0, flags));
+    line.addAll(List.of("-c", config.toString()));
+    line.addAll(words.subList(flags, words.size()));
+    return line;
   }
 
   /**
    * Returns the output of {@code e2d COMMAND --output json} without a new process for each call,
-   * because those used more processor time than the nodes.
+   * because those use more CPU time than the nodes.
    */
-  Commands.Result ask(String... command) {
+  public Commands.Result ask(String... words) {
+    return ask(ClientTimeouts.ORDER, words);
+  }
+
+  private Commands.Result ask(ClientTimeouts timeouts, String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try {
       int exit =
-          new ControlClient(files(), ClientTimeouts.ORDER, false, Call.Editor.NONE)
-              .call(List.of(command), true, out, err);
+          new ControlClient(files(), timeouts, false, Call.Editor.NONE)
+              .call(List.of(words), true, out, err);
       return new Commands.Result(
           exit, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     } catch (E2dException e) {
@@ -274,28 +288,40 @@ final class Node implements AutoCloseable {
     }
   }
 
-  /** Returns the status, empty while the appliance does not answer. */
-  Optional<JsonObject> status() {
-    String text = ask("status").out();
-    return text.startsWith("{")
-        ? Optional.of(JsonParser.parseString(text).getAsJsonObject())
-        : Optional.empty();
+  /** Returns the status, which is empty while e2d does not answer. */
+  public Optional<JsonObject> status() {
+    return parsed(ask("status"));
   }
 
-  JsonArray members() {
+  /** Returns the status, which is empty unless e2d answers within this time. */
+  public Optional<JsonObject> status(Duration patience) {
+    return parsed(ask(new ClientTimeouts(patience, patience), "status"));
+  }
+
+  private static Optional<JsonObject> parsed(Commands.Result result) {
+    return Optional.of(result.out())
+        .filter(text -> text.startsWith("{"))
+        .map(text -> JsonParser.parseString(text).getAsJsonObject());
+  }
+
+  /** Returns a text field of the status, such as {@code clusterId}. */
+  public String reports(String field) {
+    return status().orElseThrow().get(field).getAsString();
+  }
+
+  public JsonArray members() {
     return JsonParser.parseString(ask("members").orFail()).getAsJsonArray();
   }
 
-  /** Waits until it reports this. */
-  JsonObject awaitStatus(String what, Predicate<JsonObject> condition) {
-    return await(host + " " + what)
-        .atMost(PATIENCE)
+  /** Waits for a status that meets a condition. */
+  public JsonObject awaitStatus(String what, Predicate<JsonObject> condition) {
+    return Waits.await(this + " " + what)
         .until(this::status, s -> s.filter(condition).isPresent())
         .orElseThrow();
   }
 
   /** Waits until it is a voter of a cluster of this size, as far as this node can see. */
-  JsonObject awaitServing(int members) {
+  public JsonObject awaitServing(int members) {
     return awaitStatus(
         "to serve in a cluster of " + members,
         s ->
@@ -304,51 +330,41 @@ final class Node implements AutoCloseable {
   }
 
   /**
-   * Waits for the backup that a node makes by itself before it stores changes. The next one comes
-   * only after {@code snapshot.interval}, while an ordered backup does not move the schedule.
+   * Waits for the automatic backup that a node makes before it stores changes. The next one comes
+   * only after {@code snapshot.interval}, while a manual backup does not move the schedule.
    */
-  void awaitFirstBackup() {
-    await(host + " to store changes")
-        .atMost(PATIENCE)
+  public void awaitFirstBackup() {
+    Waits.await(this + " to store changes")
         .until(() -> ask("snapshot", "status").out().contains("changes are stored up to revision"));
   }
 
-  Commands.Result etcdctl(String... arguments) {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                Distribution.etcd("etcdctl"),
-                "--endpoints",
-                clientUrl(),
-                "--dial-timeout=20s",
-                "--command-timeout=20s"));
+  /** Runs the appliance's etcdctl against its client port. */
+  public Commands.Result etcdctl(String... arguments) {
+    List<String> line = new ArrayList<>(List.of(home.resolve("etcd/etcdctl").toString()));
+    line.addAll(List.of("--endpoints", clientUrl(), "--dial-timeout=20s", "--command-timeout=20s"));
     line.addAll(List.of(arguments));
-    return Commands.run(line, Map.of(), "");
+    return Commands.attempt(line);
   }
 
-  /** Simulates a power failure. */
-  void powerOff() {
-    kill9(appliance().orElseThrow());
-    kill9(etcd().orElseThrow());
-  }
-
-  void put(String key, String value) {
+  public void put(String key, String value) {
     etcdctl("put", key, value).orFail();
   }
 
-  String get(String key) {
+  public String get(String key) {
     return etcdctl("get", key, "--print-value-only").orFail().trim();
   }
 
-  Optional<ProcessHandle> appliance() {
-    return process(files().appliancePid());
+  /** Returns its JVM, if one runs. */
+  public Optional<ProcessHandle> jvm() {
+    return recorded(files().appliancePid());
   }
 
-  Optional<ProcessHandle> etcd() {
-    return process(files().etcdPid());
+  /** Returns its etcd, if one runs. */
+  public Optional<ProcessHandle> etcd() {
+    return recorded(files().etcdPid());
   }
 
-  private static Optional<ProcessHandle> process(Path record) {
+  private static Optional<ProcessHandle> recorded(Path record) {
     try {
       return ProcessRecord.read(record).flatMap(ProcessRecord::find);
     } catch (IOException e) {
@@ -356,31 +372,40 @@ final class Node implements AutoCloseable {
     }
   }
 
-  static void kill9(ProcessHandle process) {
-    process.destroyForcibly();
-    await("process " + process.pid() + " to be gone")
-        .atMost(PATIENCE)
-        .until(() -> !process.isAlive());
+  /** Kills e2d with SIGKILL; etcd continues. */
+  public void killJvm() {
+    jvm().ifPresent(Commands::kill);
+    if (process != null) {
+      Commands.kill(process.toHandle());
+    }
   }
 
-  /** Returns its output, for the message of a failed assertion. */
-  String output() {
-    try {
-      Path log = dir.resolve("output.log");
-      return Files.exists(log) ? Files.readString(log) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Kills etcd with SIGKILL; e2d notices that. */
+  public void killEtcd() {
+    etcd().ifPresent(Commands::kill);
+  }
+
+  /** Kills e2d and etcd. */
+  public void powerOff() {
+    killJvm();
+    killEtcd();
+  }
+
+  /** Deletes its data directory. Nothing may be running. */
+  public void wipe() {
+    Trees.delete(dataDir);
+  }
+
+  @Override
+  public String toString() {
+    return address();
   }
 
   /** Leaves no process behind, whatever happened. */
   @Override
   public void close() {
     STARTED.remove(this);
-    appliance().ifPresent(Node::kill9);
-    etcd().ifPresent(Node::kill9);
-    if (foreground != null) {
-      foreground.destroyForcibly();
-    }
+    killJvm();
+    killEtcd();
   }
 }

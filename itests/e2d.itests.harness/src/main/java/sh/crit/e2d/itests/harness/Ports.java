@@ -1,17 +1,14 @@
-package sh.crit.e2d.itests.appliance;
+package sh.crit.e2d.itests.harness;
 
 import java.util.List;
 import sh.crit.e2d.testkit.net.FreePorts;
 
-/**
- * The ports of a cluster, which were free on all its addresses when they were chosen.
- *
- * @param client etcd's client port
- * @param peer etcd's peer port
- * @param gossip the gossip port
- */
-record Ports(int client, int peer, int gossip) {
-  static Ports free(List<String> hosts) {
+/** The ports of etcd's clients, of etcd's peers, and of gossip. */
+public record Ports(int client, int peer, int gossip) {
+  static final Ports DEFAULT = new Ports(2379, 2380, 7980);
+
+  /** Returns ports that are free on all these addresses. */
+  public static Ports free(List<String> hosts) {
     return new Ports(FreePorts.next(hosts), FreePorts.next(hosts), FreePorts.next(hosts));
   }
 }

@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos;
+package sh.crit.e2d.itests.harness;
 
 import java.time.Duration;
 import java.util.concurrent.Executors;

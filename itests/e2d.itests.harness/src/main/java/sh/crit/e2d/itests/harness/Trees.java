@@ -1,5 +1,6 @@
-package sh.crit.e2d.itests.chaos;
+package sh.crit.e2d.itests.harness;
 
+import java.nio.file.LinkOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 
 /** Makes and deletes files and directories, without checked exceptions. */
 public final class Trees {
+  private static final int ATTEMPTS = 10;
+
   private Trees() {}
 
   /** Makes a directory and those above it. */
@@ -31,11 +34,13 @@ public final class Trees {
     }
   }
 
-  /** Replaces a file by a rename, so that no reader sees a part of the text. */
+  /** Replaces a file by a rename, so that neither a reader nor a power failure finds a part of the text. */
   public static void replace(Path file, String text) {
     Path next = write(file.resolveSibling(file.getFileName() + ".next"), text);
     try {
+      sync(next);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      sync(file.getParent());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -59,15 +64,26 @@ public final class Trees {
     }
   }
 
-  /** Deletes a directory, if it exists. */
+  /** Deletes a tree, if it exists. A running node may add and rename files in it meanwhile. */
   public static void delete(Path tree) {
-    if (!Files.exists(tree)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(tree)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
+    for (int attempt = 1; Files.exists(tree, LinkOption.NOFOLLOW_LINKS); attempt++) {
+      try (Stream<Path> paths = Files.walk(tree)) {
+        for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(path);
+        }
+        return;
+      } catch (IOException | UncheckedIOException e) {
+        if (attempt == ATTEMPTS) {
+          throw new IllegalStateException("cannot delete " + tree + ": " + e, e);
+        }
       }
+    }
+  }
+
+  /** Deletes the content of a directory, but not the directory. */
+  public static void empty(Path directory) {
+    try (Stream<Path> all = Files.list(directory)) {
+      all.toList().forEach(Trees::delete);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

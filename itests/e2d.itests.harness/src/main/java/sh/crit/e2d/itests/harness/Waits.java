@@ -1,5 +1,7 @@
-package sh.crit.e2d.itests.chaos;
+package sh.crit.e2d.itests.harness;
 
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.Awaitility;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
@@ -8,10 +10,25 @@ import java.util.function.BooleanSupplier;
 
 /** Waits for conditions, and for the duration of a fault. */
 public final class Waits {
+  /** The machines of tests are slow and shared; a condition that holds is noticed at once anyway. */
+  public static final Duration PATIENCE = Duration.ofMinutes(5);
+
   private static final Duration MAX = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(50);
 
   private Waits() {}
+
+  /** Begins a wait whose condition is expensive, and so is tested less often as time passes. */
+  public static ConditionFactory await(String what) {
+    return Awaitility.await(what)
+        .atMost(PATIENCE)
+        .pollInterval((count, before) -> Duration.ofMillis(Math.min(100L * count, 800)));
+  }
+
+  /** The same, for a condition that needs no description. */
+  public static ConditionFactory await() {
+    return await(null);
+  }
 
   /**
    * Waits for a condition.

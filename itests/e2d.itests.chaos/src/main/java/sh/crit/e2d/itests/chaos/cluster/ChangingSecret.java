@@ -2,7 +2,7 @@ package sh.crit.e2d.itests.chaos.cluster;
 
 import java.nio.file.Path;
 import java.util.UUID;
-import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.harness.Trees;
 
 /** A secret file that is the same on all machines, like the key of a control plane. */
 public record ChangingSecret(Path path) {

@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import sh.crit.e2d.itests.harness.Access;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.StatusResponse;
@@ -19,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
 

@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
@@ -19,22 +22,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.net.Host;
 
 /** A host of its own with a packaged appliance, a plain etcd, or both. */
-public final class ChaosNode implements AutoCloseable {
+public final class ChaosNode extends Node {
   /** After the header of the file, where the first records are. */
   private static final long WITHIN_THE_RECORDS = 400;
 
   private static final int SYSTEM_MEGABYTES = 16;
 
-  private static final Pattern CONFIRMATION =
-      Pattern.compile("to confirm: e2d (.*?--confirm \\w+)");
 
-  private final Path home;
   private final Path dir;
   private final Host host;
   private final Equipment equipment;
@@ -46,9 +46,6 @@ public final class ChaosNode implements AutoCloseable {
   private final EtcdConnection endpoint;
   private final List<EtcdConnection> connections = new ArrayList<>();
   private final PlainEtcd plain = new PlainEtcd(this);
-  private volatile List<String> wrapper = List.of();
-  private volatile Process process;
-  private volatile long startedNanos;
   private volatile String name;
   private volatile Duty duty = Duty.NODE;
   private boolean logins = true;
@@ -61,29 +58,15 @@ public final class ChaosNode implements AutoCloseable {
    * @param dir for this node's configuration, output and disk
    */
   ChaosNode(Path home, Path dir, Host host, Equipment equipment) {
-    this.home = home;
-    this.dir = Trees.make(dir);
+    super(home, dir, dir.resolve("etc/e2d.yaml"), dir.resolve("disk/data"), host);
+    this.dir = dir;
     this.host = host;
     this.name = machineId();
     this.equipment = equipment;
     this.disk = new Disk(dir.resolve("disk"), equipment.megabytes(), equipment.isLimitable());
     this.systemDisk = new Disk(dir.resolve("etc"), SYSTEM_MEGABYTES, equipment.isLimitable());
     this.endpoint = connect(equipment.root());
-  }
-
-  /**
-   * Writes its configuration; a running appliance applies the settings that can change at run time.
-   */
-  public void configure(String settings) {
-    Path next = config().resolveSibling("next.yaml");
-    Trees.write(next, "dataDir: %s%n%s".formatted(disk.data(), settings));
-    Trees.sync(next);
-    try {
-      Files.move(next, config(), StandardCopyOption.ATOMIC_MOVE);
-      Trees.sync(systemDisk.root());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    within(List.of());
   }
 
   /** Says what it runs. Nothing may be running. */
@@ -122,10 +105,6 @@ public final class ChaosNode implements AutoCloseable {
     Commands.run(
         List.of(),
         "ln -sfn " + (works ? dir.resolveSibling("store") : config()) + " " + storeLink());
-  }
-
-  public Path config() {
-    return systemDisk.root().resolve("e2d.yaml");
   }
 
   /** Returns its name in reports. */
@@ -184,29 +163,19 @@ public final class ChaosNode implements AutoCloseable {
     connections.forEach(connection -> connection.moveTo(host.address()));
   }
 
-  /** Returns the URL that identifies its member. */
-  public String peerUrl() {
-    return url(2380);
+  @Override
+  protected String scheme() {
+    return equipment.root().tls().isPresent() ? "https" : "http";
   }
 
-  String clientUrl() {
-    return url(2379);
+  @Override
+  protected List<String> confine(List<String> line) {
+    return limits().confine(line);
   }
 
-  private String url(int port) {
-    return (equipment.root().tls().isPresent() ? "https://" : "http://")
-        + host.inUrl()
-        + ":"
-        + port;
-  }
-
-  public NodeFiles files() {
-    return new NodeFiles(disk.data());
-  }
-
-  /** Puts a command before all later ones of this node, which gives them mounts or variables. */
+  @Override
   public void within(List<String> command) {
-    wrapper = List.copyOf(command);
+    super.within(Stream.concat(equipment.environment().stream(), command.stream()).toList());
   }
 
   /** Gets a copy of the disk of a node that does not run. */
@@ -226,55 +195,32 @@ public final class ChaosNode implements AutoCloseable {
   }
 
   /** Starts what is not running. */
+  @Override
   public void run() {
     if (duty != Duty.NODE) {
       plain.start();
     }
-    if (isOn() || !hasAppliance()) {
-      return;
+    if (hasAppliance() && !isOn()) {
+      super.run();
     }
-    try {
-      ProcessBuilder builder =
-          new ProcessBuilder(limits().confine(command(List.of("run")))).redirectErrorStream(true);
-      builder.environment().keySet().removeIf(k -> k.startsWith("E2D_"));
-      builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
-      startedNanos = System.nanoTime();
-      process = builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Whether its appliance has been started, and has not ended. */
-  public boolean isOn() {
-    return process != null && process.isAlive();
-  }
-
-  /** Returns the time since its appliance was last started. */
-  public Duration sinceStart() {
-    return Waits.since(startedNanos);
   }
 
   /** Whether the appliance has ended, and its last lines contain this text. */
   public boolean hasExitedWith(String text) {
-    return !process.isAlive()
+    return !isOn()
         && Commands.attempt(List.of("tail", "-n", "5", output().toString()))
             .output()
             .contains(text);
   }
 
-  /** Returns its output. */
-  public Path output() {
-    return dir.resolve("output.log");
-  }
-
   /** Stops the appliance with {@code bin/stop}, and etcd. */
-  public void stop() {
-    if (hasAppliance()) {
-      Commands.run(host.prefix(), home.resolve("bin/stop") + " -c " + config());
-    }
+  @Override
+  public Commands.Result stop() {
+    Commands.Result result = hasAppliance() ? super.stop() : new Commands.Result(0, "", "");
+    result.orFail();
     plain.stop();
     Waits.until("the end of the appliance of " + name(), () -> !isOn());
+    return result;
   }
 
   /**
@@ -283,76 +229,17 @@ public final class ChaosNode implements AutoCloseable {
    * @return whether it was carried out, rather than refused
    */
   public boolean order(String... words) {
-    Commands.Result result = e2d(words);
-    Matcher plan = CONFIRMATION.matcher(result.output());
-    if (result.exit() != 0 || !plan.find()) {
-      return result.exit() == 0;
-    }
-    return e2d(plan.group(1).split(" ", -1)).exit() == 0;
-  }
-
-  /** Runs a command to its end, and keeps its answer beside the node's output. */
-  public Commands.Result e2d(String... words) {
-    Commands.Result result = Commands.attempt(command(List.of(words)));
-    String entry = "%s e2d %s%n%s%n".formatted(Instant.now(), List.of(words), result.output());
-    try {
-      Files.writeString(dir.resolve("commands.log"), entry, CREATE, APPEND);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return result;
-  }
-
-  /** Starts a command that a power failure of this machine kills. */
-  public Process startCommand(String... words) {
-    return Commands.start(limits().confine(command(List.of(words))));
-  }
-
-  private List<String> command(List<String> words) {
-    List<String> line = new ArrayList<>(host.prefix());
-    line.addAll(equipment.environment());
-    line.addAll(wrapper);
-    line.add(home.resolve("bin/e2d").toString());
-    // The shell takes all words after its flags as its line.
-    int flags = words.get(0).equals("shell") ? 1 : words.size();
-    line.addAll(words.subList(0, flags));
-    line.addAll(List.of("-c", config().toString()));
-    line.addAll(words.subList(flags, words.size()));
-    return line;
+    return confirm(words).exit() == 0;
   }
 
   /** Returns its etcd, if one runs. */
+  @Override
   public Optional<ProcessHandle> etcd() {
-    return duty == Duty.NODE ? recorded(files().etcdPid()) : plain.process();
-  }
-
-  /** Returns its JVM, if one runs. */
-  public Optional<ProcessHandle> jvm() {
-    return recorded(files().appliancePid());
-  }
-
-  private static Optional<ProcessHandle> recorded(Path record) {
-    try {
-      return ProcessRecord.read(record).flatMap(ProcessRecord::find);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Kills etcd with SIGKILL; the appliance notices that. */
-  public void killEtcd() {
-    etcd().ifPresent(ChaosNode::kill9);
-  }
-
-  /** Kills the appliance with SIGKILL; etcd continues. */
-  public void killJvm() {
-    jvm().ifPresent(ChaosNode::kill9);
-    if (process != null) {
-      kill9(process.toHandle());
-    }
+    return duty == Duty.NODE ? super.etcd() : plain.process();
   }
 
   /** Kills all its processes, and drops what they have not synced. */
+  @Override
   public void powerOff() {
     powerOff(List.of(this));
   }
@@ -379,21 +266,10 @@ public final class ChaosNode implements AutoCloseable {
     Waits.until("the end of all processes of " + name, () -> !limits().killAll());
   }
 
-  private static void kill9(ProcessHandle handle) {
-    handle.destroyForcibly();
-    Waits.until("process " + handle.pid() + " to be gone", () -> !handle.isAlive());
-  }
-
-  /** Sends a signal, such as STOP, to a process of a node, unless that has ended. */
-  public static void signal(ProcessHandle handle, String signal) {
-    if (handle.isAlive()) {
-      Commands.attempt(List.of("kill", "-" + signal, Long.toString(handle.pid())));
-    }
-  }
-
   /** Deletes all data of the appliance. Nothing may be running. */
+  @Override
   public void wipe() {
-    Trees.delete(disk.data());
+    super.wipe();
     disk.sync();
   }
 
@@ -417,6 +293,11 @@ public final class ChaosNode implements AutoCloseable {
   /** Deletes the data that it has moved aside, as an operator does after an incident. */
   public void deleteAside() {
     Trees.delete(files().aside());
+  }
+
+  @Override
+  public String toString() {
+    return name;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
+import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;

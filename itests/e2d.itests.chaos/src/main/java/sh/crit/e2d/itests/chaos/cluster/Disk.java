@@ -3,9 +3,9 @@ package sh.crit.e2d.itests.chaos.cluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * A disk of a node or a store: a file system of its own, small enough to be filled. It is ext4 on a

@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import sh.crit.e2d.itests.harness.Access;
 import java.nio.file.Path;
 import java.util.List;
 

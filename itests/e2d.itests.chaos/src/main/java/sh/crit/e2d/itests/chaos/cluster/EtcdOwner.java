@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import sh.crit.e2d.itests.harness.Access;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Somebody who runs plain etcds on the machines, with etcd's own tools. */
 public final class EtcdOwner {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.harness.Trees;
 
 /**
  * The control groups of one machine. {@code itests/chaos} makes their parents, and removes all of

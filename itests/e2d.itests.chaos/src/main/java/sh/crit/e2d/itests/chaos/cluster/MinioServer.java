@@ -10,9 +10,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * A real MinIO on the bridge of the test's network, with a private authority and a KMS key. Its

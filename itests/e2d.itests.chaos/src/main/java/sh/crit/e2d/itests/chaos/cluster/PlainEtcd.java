@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
+import sh.crit.e2d.itests.harness.Commands;
+import java.util.Map;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -8,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** An etcd that its owner runs on a machine. Nothing restarts it but {@link #start}. */
 final class PlainEtcd {
@@ -43,17 +45,7 @@ final class PlainEtcd {
     List<String> line = new ArrayList<>(machine.host().prefix());
     line.addAll(command);
     Path log = machine.output().resolveSibling("etcd.log");
-    try {
-      process =
-          Optional.of(
-              new ProcessBuilder(machine.limits().confine(line))
-                  .redirectErrorStream(true)
-                  .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                  .start()
-                  .toHandle());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    process = Optional.of(Commands.start(machine.limits().confine(line), Map.of(), log).toHandle());
   }
 
   Optional<ProcessHandle> process() {

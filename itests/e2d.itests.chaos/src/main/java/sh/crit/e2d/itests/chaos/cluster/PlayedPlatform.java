@@ -15,8 +15,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
 
 /** A cloud that describes its machines in a file, which nodes read with {@link PlatformPlugin}. */
 final class PlayedPlatform implements AutoCloseable {

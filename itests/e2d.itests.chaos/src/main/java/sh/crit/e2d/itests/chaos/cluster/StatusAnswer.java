@@ -1,7 +1,8 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import java.util.stream.Stream;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,27 +18,26 @@ import java.util.List;
 public record StatusAnswer(boolean answered, String state, List<String> ailments, boolean records) {
   /** Asks a node, and waits at most so long for its answer. */
   public static StatusAnswer of(ChaosNode node, Duration patience) {
-    String text = node.e2d("status", "-o", "json", "-t", "" + patience.toSeconds()).output();
-    int begin = text.indexOf('{');
-    if (begin < 0 || !text.contains("\"ailments\"")) {
-      return new StatusAnswer(false, "", List.of(), false);
-    }
-    JsonObject status = new JsonObject(text.substring(begin, text.lastIndexOf('}') + 1));
-    JsonArray listed = status.getJsonArray("ailments");
-    List<String> ailments = new ArrayList<>();
-    for (int i = 0; i < listed.size(); i++) {
-      JsonObject one = listed.getJsonObject(i);
-      ailments.add(
-          "%s/%s: %s"
-              .formatted(
-                  one.getString("member"), one.getString("cause"), one.getString("summary")));
-    }
-    JsonObject companion = status.getJsonObject("companion");
+    return node.status(patience)
+        .filter(status -> status.has("ailments"))
+        .map(StatusAnswer::of)
+        .orElse(new StatusAnswer(false, "", List.of(), false));
+  }
+
+  private static StatusAnswer of(JsonObject status) {
     return new StatusAnswer(
         true,
-        status.getString("state"),
-        ailments,
-        companion != null && companion.getBoolean("records"));
+        status.get("state").getAsString(),
+        status.getAsJsonArray("ailments").asList().stream().map(StatusAnswer::ailment).toList(),
+        status.get("companion") instanceof JsonObject part && part.get("records").getAsBoolean());
+  }
+
+  private static String ailment(JsonElement listed) {
+    return "%s/%s: %s"
+        .formatted(
+            Stream.of("member", "cause", "summary")
+                .map(field -> listed.getAsJsonObject().get(field).getAsString())
+                .toArray());
   }
 
   /** Returns the ailments without those that need no fault, as all machines share the cores. */

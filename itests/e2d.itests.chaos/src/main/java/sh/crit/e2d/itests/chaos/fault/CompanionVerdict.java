@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;

@@ -1,6 +1,6 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -8,10 +8,10 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /**
  * Makes the database of an etcd stand still, while it goes on voting and writing its log. A backup

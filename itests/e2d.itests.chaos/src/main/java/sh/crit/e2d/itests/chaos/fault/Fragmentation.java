@@ -1,6 +1,6 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -8,10 +8,10 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.history.Clientele;
 import sh.crit.e2d.itests.chaos.plan.Factor;

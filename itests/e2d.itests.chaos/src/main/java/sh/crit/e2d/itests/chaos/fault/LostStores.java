@@ -1,8 +1,8 @@
 package sh.crit.e2d.itests.chaos.fault;
 
 import java.util.List;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /** Companions lose their store, or what was in it. */

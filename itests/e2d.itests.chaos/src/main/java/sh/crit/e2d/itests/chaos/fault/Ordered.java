@@ -1,7 +1,7 @@
 package sh.crit.e2d.itests.chaos.fault;
 
 import java.time.Duration;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 

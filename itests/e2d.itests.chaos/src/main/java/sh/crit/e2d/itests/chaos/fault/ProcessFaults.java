@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos.fault;
 
+import sh.crit.e2d.itests.harness.Commands;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -91,8 +92,8 @@ final class ProcessFaults {
   }
 
   private static void freeze(Scene scene, ProcessHandle process) {
-    ChaosNode.signal(process, "STOP");
-    scene.atEnd(() -> ChaosNode.signal(process, "CONT"));
+    Commands.signal(process, "STOP");
+    scene.atEnd(() -> Commands.signal(process, "CONT"));
   }
 
   static void powerCycle(Scene scene) {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 

@@ -2,7 +2,7 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import java.time.Duration;
 import java.util.regex.Pattern;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.plan.Factor;

@@ -5,8 +5,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.MachineLimits;
@@ -31,7 +31,7 @@ public final class SickMachines {
 
   static void crashes(Scene scene) {
     ChaosNode victim = crashing(scene);
-    scene.repeat(BETWEEN_CRASHES, () -> victim.etcd().ifPresent(p -> ChaosNode.signal(p, "SEGV")));
+    scene.repeat(BETWEEN_CRASHES, () -> victim.etcd().ifPresent(p -> Commands.signal(p, "SEGV")));
     scene.begun();
     scene.named(victim, "crash_loop: .*(SIGSEGV|segmentation)");
   }

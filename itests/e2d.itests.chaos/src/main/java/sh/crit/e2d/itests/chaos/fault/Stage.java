@@ -3,7 +3,7 @@ package sh.crit.e2d.itests.chaos.fault;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import sh.crit.e2d.itests.chaos.cluster.Access;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
-import sh.crit.e2d.itests.chaos.cluster.Access;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /** Checks after all faults that every member has all acknowledged writes. */
 public final class Audit {

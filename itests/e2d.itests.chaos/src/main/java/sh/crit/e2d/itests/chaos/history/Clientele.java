@@ -3,9 +3,9 @@ package sh.crit.e2d.itests.chaos.history;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Access;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /**
  * All clients of a cluster: one holds a lock, one watches, and the others write and read. Silent

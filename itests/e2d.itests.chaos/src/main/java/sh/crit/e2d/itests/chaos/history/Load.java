@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.chaos.cluster.Access;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /** Clients that write and read continuously. Each switches to the next member when one fails. */
 public final class Load implements AutoCloseable {

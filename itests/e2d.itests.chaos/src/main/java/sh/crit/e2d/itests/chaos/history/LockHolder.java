@@ -1,6 +1,6 @@
 package sh.crit.e2d.itests.chaos.history;
 
-import static sh.crit.e2d.itests.chaos.cluster.EtcdConnection.timed;
+import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
@@ -16,10 +16,10 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.chaos.Repeater;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Access;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /**
  * A client that holds a lock: a key on a lease. Like etcd's client, it renews the lease after a

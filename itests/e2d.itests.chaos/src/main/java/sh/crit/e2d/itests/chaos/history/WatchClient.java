@@ -13,10 +13,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.itests.chaos.Repeater;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.Access;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /**
  * A client that watches the keys of the others. When its stream ends or falls silent while others

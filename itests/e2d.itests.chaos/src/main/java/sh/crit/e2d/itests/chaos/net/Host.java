@@ -1,19 +1,20 @@
 package sh.crit.e2d.itests.chaos.net;
 
+import sh.crit.e2d.itests.harness.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * One network namespace with one interface. It exists as long as a process that reads our pipe, so
  * it disappears with this process in any case.
  */
-public final class Host implements AutoCloseable {
+public final class Host implements Machine, AutoCloseable {
   /** An unused address: the bridge sends such a frame to all hosts, and none accepts it. */
   private static final String NOWHERE = "02:00:00:00:de:ad";
 
@@ -62,13 +63,9 @@ public final class Host implements AutoCloseable {
     return number;
   }
 
+  @Override
   public String address() {
     return address;
-  }
-
-  /** Returns its address as URLs and lists of peers have it. */
-  public String inUrl() {
-    return family == Family.IPV6 ? "[" + address + "]" : address;
   }
 
   /** Takes its address away. */
@@ -83,7 +80,7 @@ public final class Host implements AutoCloseable {
     run("ip neigh flush dev eth0");
   }
 
-  /** Returns the command prefix that runs a command in this namespace. */
+  @Override
   public List<String> prefix() {
     return List.of("nsenter", "-t", Long.toString(holder.pid()), "-n");
   }

@@ -3,7 +3,7 @@ package sh.crit.e2d.itests.chaos.net;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.harness.Commands;
 
 /**
  * A bridge in the network namespace of this process, with one namespace per node. The process must

@@ -3,8 +3,8 @@ package sh.crit.e2d.itests.chaos.trial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.itests.chaos.Repeater;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.fault.Excuses;
@@ -17,10 +17,8 @@ final class StatusPoller implements AutoCloseable {
   /** A node answers only when it has started. */
   private static final int START_SECONDS = 15;
 
-  /** Each question starts a JVM, so there is about one in this time for the whole cluster. */
+  /** There is about one question in this time for the whole cluster. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
-
-  private static final Duration PAUSE_ON_BUSY_CORES = Duration.ofSeconds(8);
 
   private final Stage stage;
   private final Excuses excuses;
@@ -30,11 +28,10 @@ final class StatusPoller implements AutoCloseable {
     this.stage = stage;
     this.excuses = excuses;
     List<ChaosNode> nodes = stage.cluster().known();
-    Duration step = stage.slack() > 1 ? PAUSE_ON_BUSY_CORES : PAUSE;
-    Duration pause = step.multipliedBy(nodes.size());
+    Duration pause = PAUSE.multipliedBy(nodes.size());
     for (int i = 0; i < nodes.size(); i++) {
       ChaosNode node = nodes.get(i);
-      askers.add(new Repeater(step.multipliedBy(i + 1), pause, () -> ask(node)));
+      askers.add(new Repeater(PAUSE.multipliedBy(i + 1), pause, () -> ask(node)));
     }
   }
 

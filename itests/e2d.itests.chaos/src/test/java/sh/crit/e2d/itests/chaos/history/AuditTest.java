@@ -15,9 +15,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
-import sh.crit.e2d.itests.chaos.cluster.EtcdConnection;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Audits a real etcd whose keys were altered. */

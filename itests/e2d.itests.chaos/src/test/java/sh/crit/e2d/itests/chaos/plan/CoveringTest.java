@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.chaos.Trees;
+import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
 
 @Tag("long")
