@@ -1,13 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Waits;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonParser;
 import java.lang.reflect.InvocationHandler;
@@ -28,6 +23,11 @@ import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
@@ -51,8 +51,7 @@ class BackupSharingIT {
     try (Node node = Node.of(dir.resolve("node"), new Loopback(HOST, ports), settings)) {
       node.run();
       node.awaitServing(1);
-      Commands.Result made =
-          await().until(() -> node.ask("snapshot"), said -> said.exit() == 0);
+      Commands.Result made = await().until(() -> node.ask("snapshot"), said -> said.exit() == 0);
       String backup = JsonParser.parseString(made.out()).getAsJsonObject().get("id").getAsString();
 
       String piece = "{\"backup\":\"" + backup + "\",\"offset\":0}";

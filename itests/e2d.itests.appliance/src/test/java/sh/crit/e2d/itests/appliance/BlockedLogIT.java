@@ -1,8 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 
 @Tag("long")
 class BlockedLogIT {
@@ -28,7 +28,8 @@ class BlockedLogIT {
         Node node = Node.of(dir, Loopback.free(), "")) {
       // Fails when the pipe is full.
       assertEquals(
-          1, Commands.attempt(List.of("dd", "if=/dev/zero", "of=" + pipe, "oflag=nonblock")).exit());
+          1,
+          Commands.attempt(List.of("dd", "if=/dev/zero", "of=" + pipe, "oflag=nonblock")).exit());
       node.run();
       long first = node.awaitServing(1).get("etcdPid").getAsLong();
       node.put("key", "value");

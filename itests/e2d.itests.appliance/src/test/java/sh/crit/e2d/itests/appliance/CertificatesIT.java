@@ -1,10 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,6 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.net.TestPki;
 import sh.crit.e2d.testkit.room.Seats;
 
@@ -82,10 +82,7 @@ class CertificatesIT {
   private void issueAndRenewAClient(Path pki, TestPki ours, Ports ports) throws Exception {
     Path shop = dir.resolve("shop");
     Path file = shop.resolve("client.crt");
-    nodes
-        .get(0)
-        .e2d("certs", "issue", "client", "--days", "20", "--dir", shop.toString())
-        .orFail();
+    nodes.get(0).e2d("certs", "issue", "client", "--days", "20", "--dir", shop.toString()).orFail();
     assertTrue(nodes.get(1).e2d("certs", "list").orFail().contains("client"));
 
     ours.issue("ending", TestPki.Form.PKCS8_EC, Instant.now().plusSeconds(3600));
@@ -130,7 +127,8 @@ class CertificatesIT {
     String settings =
         "caCert: %s%nserverCert: %s%nserverKey: %s"
             .formatted(root.caCert, servers.cert("server"), servers.key("server"));
-    Node node = Node.of(dir.resolve("node"), new Loopback(HOSTS.get(0), Ports.free(HOSTS)), settings);
+    Node node =
+        Node.of(dir.resolve("node"), new Loopback(HOSTS.get(0), Ports.free(HOSTS)), settings);
     nodes.add(node);
 
     assertRefused(node.e2d("config", "validate"), "may not sign for use as client");

@@ -1,14 +1,12 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -41,6 +39,8 @@ import org.yaml.snakeyaml.Yaml;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.testkit.cloud.RealApiServer;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.room.Seats;
@@ -631,8 +631,7 @@ class ChartIT {
               schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
         """
             .formatted(group, kind, plural(kind)));
-    await()
-        .until(() -> server.send("GET", "/apis/" + group + "/v1/" + plural(kind), "").ok());
+    await().until(() -> server.send("GET", "/apis/" + group + "/v1/" + plural(kind), "").ok());
   }
 
   private static String plural(String kind) {

@@ -1,8 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.cloud.FakeAws;
 import sh.crit.e2d.testkit.cloud.FakeDigitalOcean;
 import sh.crit.e2d.testkit.room.Seats;
@@ -45,7 +45,8 @@ class CloudIT {
   }
 
   private Node start(String host, String discovery, Map<String, String> environment) {
-    Node node = Node.of(dir.resolve(host), new Loopback(host, ports), SIZE + "discovery: " + discovery);
+    Node node =
+        Node.of(dir.resolve(host), new Loopback(host, ports), SIZE + "discovery: " + discovery);
     node.environment(environment);
     nodes.add(node);
     node.run();

@@ -1,14 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -22,6 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.cloud.FakeOpenStack;
 import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
@@ -54,8 +54,7 @@ class CloudPluginsIT {
   /** The names of the loaded plugins for clouds. */
   private List<String> loaded() {
     Commands.Result listed =
-        await("the list of plugins")
-            .until(() -> node.ask("plugins"), said -> said.exit() == 0);
+        await("the list of plugins").until(() -> node.ask("plugins"), said -> said.exit() == 0);
     return JsonParser.parseString(listed.out()).getAsJsonArray().asList().stream()
         .map(each -> each.getAsJsonObject().get("name").getAsString())
         .filter(name -> name.startsWith("e2d.cloud."))
@@ -72,9 +71,7 @@ class CloudPluginsIT {
         environment);
     Content.fill(node);
     String made =
-        await("a backup")
-            .until(() -> node.ask("snapshot"), said -> said.exit() == 0)
-            .out();
+        await("a backup").until(() -> node.ask("snapshot"), said -> said.exit() == 0).out();
     JsonObject backup = JsonParser.parseString(made).getAsJsonObject();
     assertTrue(backup.get("url").getAsString().startsWith(url), made);
     assertNotEquals("none", backup.get("encryption").getAsString());

@@ -1,15 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -30,6 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
@@ -39,7 +39,6 @@ import sh.crit.e2d.testkit.room.Seats;
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class CompanionIT {
-
 
   @TempDir Path dir;
 
@@ -238,8 +237,7 @@ class CompanionIT {
   private static void putAndAwaitItsEvent(RealEtcd etcd) {
     List<String> before = sentToWatchers(etcd);
     etcd.putMany("/last/", 1);
-    await("the event to be sent")
-        .until(() -> !sentToWatchers(etcd).equals(before));
+    await("the event to be sent").until(() -> !sentToWatchers(etcd).equals(before));
   }
 
   private static List<String> sentToWatchers(RealEtcd etcd) {
@@ -427,9 +425,7 @@ class CompanionIT {
 
   private static void confirm(Node node, String... order) {
     String plan =
-        json(await()
-                .until(() -> node.ask(order), answer -> answer.exit() == 0)
-                .out())
+        json(await().until(() -> node.ask(order), answer -> answer.exit() == 0).out())
             .get("planId")
             .getAsString();
     node.ask(Stream.concat(Stream.of(order), Stream.of("--confirm", plan)).toArray(String[]::new))

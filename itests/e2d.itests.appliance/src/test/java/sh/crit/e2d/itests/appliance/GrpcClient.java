@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Node;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -34,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.itests.harness.Node;
 
 /** A client of one member as programs have it, without retries. */
 final class GrpcClient implements AutoCloseable {

@@ -1,8 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Node;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** Updates and restores bundles of a cluster of three while clients write to all nodes. */
@@ -118,8 +118,7 @@ class HotSwapIT {
   private int reconfigured(String place) throws IOException {
     Path backup = Files.createDirectory(dir.resolve(place)).resolve("etcd.snapshot");
     cluster.configure(backupsTo(backup));
-    await("a backup where the configuration now says")
-        .until(() -> Files.exists(backup));
+    await("a backup where the configuration now says").until(() -> Files.exists(backup));
     return cluster.all().size();
   }
 

@@ -1,12 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -25,6 +22,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.cloud.RealS3;
 import sh.crit.e2d.testkit.room.Seats;
 
@@ -46,8 +46,7 @@ class LostDiskIT {
     GoBackup.makeCa(dir);
     Files.createDirectories(dir.resolve("objects/backups"));
     server = new RealS3(dir.resolve("objects"), dir.resolve("s3-server.log"));
-    node =
-        Node.of(dir.resolve("node"), Loopback.free(), authority());
+    node = Node.of(dir.resolve("node"), Loopback.free(), authority());
     node.environment(RealS3.ENVIRONMENT);
     node.run();
     node.awaitServing(1);
@@ -90,8 +89,7 @@ class LostDiskIT {
     node.configure(
         authority() + "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 5m}%n".formatted(url));
     String backup = awaitBackup(url).get("id").getAsString();
-    await("the recording")
-        .until(() -> node.log().contains("recording changes after revision"));
+    await("the recording").until(() -> node.log().contains("recording changes after revision"));
     node.put("after", backup);
 
     node.stop().orFail();

@@ -1,13 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -25,6 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Which bundles a node and a companion run, and how a node gets more of them. */
@@ -171,7 +171,8 @@ class ModesIT {
   }
 
   private String shell(String line) {
-    return Commands.attempt(List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
+    return Commands.attempt(
+            List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
         .orFail();
   }
 }

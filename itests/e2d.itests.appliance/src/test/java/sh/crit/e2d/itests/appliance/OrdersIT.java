@@ -1,13 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.Rewind;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
@@ -135,9 +135,7 @@ class OrdersIT {
 
     assertEquals(to, cluster.leader());
     assertEquals(
-        1,
-        nodes.get(2).e2d("move-leader", to.reports("node")).exit(),
-        "it is already the leader");
+        1, nodes.get(2).e2d("move-leader", to.reports("node")).exit(), "it is already the leader");
     cluster.assertWhole();
   }
 
@@ -237,8 +235,7 @@ class OrdersIT {
     configure(
         "snapshot: {file: \"%s\", interval: 0}%n"
             .formatted(store.resolve("etcd.snapshot").toUri()));
-    await("backups as configured")
-        .until(() -> cluster.leader().ask("snapshot").exit() == 0);
+    await("backups as configured").until(() -> cluster.leader().ask("snapshot").exit() == 0);
     Node dead = follower();
     Node leader = cluster.leader();
     String former = ThreeNodes.memberId(leader, dead);
@@ -272,9 +269,7 @@ class OrdersIT {
     assertTrue(newestBackup(follower) >= revision);
     cluster.assertWhole();
     assertEquals(
-        1,
-        leader.e2d("recover", "--from", leader.reports("node")).exit(),
-        "everything is healthy");
+        1, leader.e2d("recover", "--from", leader.reports("node")).exit(), "everything is healthy");
   }
 
   @Test

@@ -1,10 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -21,6 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
@@ -44,7 +44,9 @@ class PatroniIT {
     packages = PatroniPackages.orSkip(dir);
     Path store = Files.createDirectories(dir.resolve("store"));
     etcd =
-        Node.of(dir.resolve("etcd"), Loopback.free(),
+        Node.of(
+            dir.resolve("etcd"),
+            Loopback.free(),
             "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 0}%n"
                 .formatted(store.resolve("etcd.snapshot").toUri()));
     etcd.run();
@@ -132,8 +134,7 @@ class PatroniIT {
           s ->
               s.get("state").getAsString().equals("running")
                   && !s.get("clusterId").getAsString().equals(cluster));
-      await("anybody to hold the lock")
-          .until(() -> !etcd.get(PatroniServer.LOCK).isEmpty());
+      await("anybody to hold the lock").until(() -> !etcd.get(PatroniServer.LOCK).isEmpty());
       former.resume();
       client.awaitCommits(SOME);
       committed = client.committed();
@@ -142,8 +143,7 @@ class PatroniIT {
     PatroniServer leader = primary();
     assertEquals(Set.of(), lost(committed, leader), leader.output());
     assertEquals(next, leader);
-    await("the former primary to follow")
-        .until(() -> lost(committed, former).isEmpty());
+    await("the former primary to follow").until(() -> lost(committed, former).isEmpty());
     assertEquals(List.of(), primaries.twoAtOnce());
   }
 

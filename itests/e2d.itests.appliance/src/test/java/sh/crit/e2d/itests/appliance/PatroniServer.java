@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** A PostgreSQL server whose Patroni finds the primary through etcd. */
@@ -113,7 +113,6 @@ final class PatroniServer implements AutoCloseable {
 
   JsonObject awaitStatus(String what, Predicate<JsonObject> condition) {
     return await(name + " " + what)
-        
         .pollInterval(POLL)
         .until(this::status, said -> said.filter(condition).isPresent())
         .orElseThrow();
@@ -138,7 +137,6 @@ final class PatroniServer implements AutoCloseable {
     // Patroni refuses with 412 until the other server has announced itself in a restored etcd.
     HttpResponse<String> answer =
         await(other.name + " to be a candidate")
-            
             .until(() -> ask(request), told -> told.statusCode() != 412);
     if (answer.statusCode() != 200) {
       throw new AssertionError(answer.body() + "\n" + output());

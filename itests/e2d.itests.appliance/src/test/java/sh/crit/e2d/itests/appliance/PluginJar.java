@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Distribution;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
+import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** Builds plugins like an author does, and copies of the appliance's own bundles. */

@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Node;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
@@ -9,6 +8,7 @@ import com.google.gson.JsonParser;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
+import sh.crit.e2d.itests.harness.Node;
 
 /** The plugins of a node, as {@code e2d plugins} reports them. */
 final class Plugins {

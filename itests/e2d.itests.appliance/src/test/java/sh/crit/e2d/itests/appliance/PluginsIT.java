@@ -1,13 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -35,6 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 
 /** Plugins of one node; each test goes on with what the one before left of it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -96,7 +96,8 @@ class PluginsIT {
   }
 
   private void assertReason(String file, String state, String version, String reason) {
-    Plugins.awaitState(node, file, state, version, p -> p.get("reason").getAsString().contains(reason));
+    Plugins.awaitState(
+        node, file, state, version, p -> p.get("reason").getAsString().contains(reason));
   }
 
   @Test
@@ -150,7 +151,8 @@ class PluginsIT {
   void aCommandComesAndGoesWithItsJar() throws Exception {
     serve();
     drop(PluginJar.command(made, "endpoints"), "urls.jar");
-    Plugins.awaitState(node, 
+    Plugins.awaitState(
+        node,
         "urls.jar",
         "active",
         "1.0.0",
@@ -259,7 +261,8 @@ class PluginsIT {
     assertReason("scr.jar", "refused", "9.0.0", "stop the node, replace the jar in bundles/");
     node.awaitStatus("to warn of all", s -> warns(s, "damaged.jar", "page.jar", "scr.jar"));
 
-    assertEquals("active", Plugins.find(node, "peers.jar").orElseThrow().get("state").getAsString());
+    assertEquals(
+        "active", Plugins.find(node, "peers.jar").orElseThrow().get("state").getAsString());
     assertEquals(etcd.pid(), node.etcd().orElseThrow().pid());
     assertEquals(0, node.stop().exit());
     node.start();

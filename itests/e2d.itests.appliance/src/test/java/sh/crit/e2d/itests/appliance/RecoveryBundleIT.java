@@ -1,16 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import sh.crit.e2d.itests.harness.Trees;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -27,6 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
+import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
@@ -136,7 +136,8 @@ class RecoveryBundleIT {
     Node node = Node.of(dir.resolve(host), new Loopback(host, ports), "");
     assertDoesNotThrow(() -> Files.delete(node.config()));
     String said =
-        node.e2d("restore",
+        node.e2d(
+                "restore",
                 "--bundle",
                 bundle.toString(),
                 "--passphrase-file",

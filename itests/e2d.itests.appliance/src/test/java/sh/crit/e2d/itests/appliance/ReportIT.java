@@ -1,14 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +20,10 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.room.Seats;
 
 @Tag("long")
@@ -56,8 +56,7 @@ class ReportIT {
                       .allMatch(place -> nodes.get(1).log().contains(place + SECRET)));
       assertTrue(
           Files.readString(nodes.get(1).dataDir().resolve("e2d/log/etcd.log")).contains("mzebra"));
-      nodes.forEach(
-          node -> assertFalse(node.log().contains("f" + SECRET), "the token is logged"));
+      nodes.forEach(node -> assertFalse(node.log().contains("f" + SECRET), "the token is logged"));
 
       report(nodes.get(0), "whole.zip").orFail();
       assertWhole(read("whole.zip"));

@@ -1,13 +1,10 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Trees;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -34,6 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
@@ -297,8 +297,7 @@ class RestoreIT {
     awaitPlan(node, backup);
     cluster.configure(settings.replace("200ms", "200ms, encryption: true"));
     for (Node each : cluster.nodes().all()) {
-      await()
-          .until(() -> each.ask("restore", backup).out().contains("is not encrypted"));
+      await().until(() -> each.ask("restore", backup).out().contains("is not encrypted"));
     }
     node.put("mistake", "written by mistake");
     String id = cluster.clusterId();
@@ -380,8 +379,7 @@ class RestoreIT {
   /** Returns the ID of the plan to return there, after the changes up to there are stored. */
   private static String awaitPlan(Node node, String backup) {
     Commands.Result plan =
-        await(backup)
-            .until(() -> node.ask("restore", backup), said -> said.exit() == 0);
+        await(backup).until(() -> node.ask("restore", backup), said -> said.exit() == 0);
     return parsed(plan).get("planId").getAsString();
   }
 

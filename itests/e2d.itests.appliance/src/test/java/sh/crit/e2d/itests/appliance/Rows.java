@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import sh.crit.e2d.itests.harness.Commands;
 
 /** A client that commits rows one by one at the primary, and remembers the acknowledged ones. */
 final class Rows implements AutoCloseable {
@@ -71,8 +71,7 @@ final class Rows implements AutoCloseable {
   /** Waits until this many more rows are committed. */
   void awaitCommits(int more) {
     int before = committed.size();
-    await("the client to be served")
-        .until(() -> committed.size() >= before + more);
+    await("the client to be served").until(() -> committed.size() >= before + more);
   }
 
   @Override

@@ -1,9 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.io.IOException;
@@ -17,6 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.cloud.RealS3;
 import sh.crit.e2d.testkit.room.Seats;
@@ -97,8 +97,7 @@ class Screenshots {
 
   @Test
   void whatFillsTheDatabase() throws IOException, GeneralSecurityException {
-    try (Node node =
-            Node.of(dir.resolve("node"), Loopback.free(), "");
+    try (Node node = Node.of(dir.resolve("node"), Loopback.free(), "");
         GrpcClient client = new GrpcClient(node, Optional.empty());
         Chromium browser = new Chromium(dir.resolve("browser"))) {
       node.run();

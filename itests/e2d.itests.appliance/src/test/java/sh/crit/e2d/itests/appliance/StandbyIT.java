@@ -1,12 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import io.etcd.jetcd.api.WatchResponse;
@@ -34,6 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
 import sh.crit.e2d.testkit.room.Seats;
 
@@ -147,8 +147,7 @@ class StandbyIT {
   /** Each etcd restarts for a new role, at a moment of its own. */
   private void awaitAll(ThreeNodes cluster, Predicate<GrpcClient> inNewRole) {
     for (Node node : cluster.all()) {
-      await("the new role at " + node.clientUrl())
-          .until(() -> inNewRole.test(clients.get(node)));
+      await("the new role at " + node.clientUrl()).until(() -> inNewRole.test(clients.get(node)));
     }
     cluster.all().forEach(node -> node.awaitServing(3));
   }
@@ -183,9 +182,7 @@ class StandbyIT {
   }
 
   private void awaitSame() {
-    await()
-        .ignoreExceptions()
-        .untilAsserted(() -> assertEquals(first.content(), second.content()));
+    await().ignoreExceptions().untilAsserted(() -> assertEquals(first.content(), second.content()));
   }
 
   private Map<String, Long> takesOverUnderLoad() {

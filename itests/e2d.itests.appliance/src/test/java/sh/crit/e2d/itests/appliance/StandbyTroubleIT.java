@@ -1,13 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -32,13 +28,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** Clusters of one with folders as stores: what goes wrong between a primary and its standbys. */
 @Tag("long")
 @Seats(Seats.CLUSTER)
 class StandbyTroubleIT {
-
 
   @TempDir Path dir;
 
@@ -67,9 +66,7 @@ class StandbyTroubleIT {
   }
 
   private static void awaitValue(Node node, String key, String value) {
-    await(key + " to be " + value)
-        .ignoreExceptions()
-        .until(() -> node.get(key).equals(value));
+    await(key + " to be " + value).ignoreExceptions().until(() -> node.get(key).equals(value));
   }
 
   private static void assertRefused(Commands.Result result, String words) {
@@ -221,8 +218,7 @@ class StandbyTroubleIT {
 
   /** Writes a value, and returns the chunk that it is stored in. */
   private Path chunkOf(Node primary, String value) {
-    Set<Path> before =
-        await().ignoreExceptions().until(this::chunks, any -> true);
+    Set<Path> before = await().ignoreExceptions().until(this::chunks, any -> true);
     primary.put("key", value);
     return await()
         .ignoreExceptions()

@@ -1,14 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -29,6 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.room.Seats;

@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
 
 /** The files of a system service. {@code itests/checks/packages} runs it under systemd. */
 @Tag("long")
@@ -47,7 +47,8 @@ class SystemPackagesIT {
   @Test
   void aStrictMaskOfRootHidesNothingFromTheService() throws IOException {
     String install = Distribution.home().resolve("install").toString();
-    Commands.attempt(List.of("sh", "-c", "umask 077 && \"$0\" --root \"$1\"", install, dir.toString()))
+    Commands.attempt(
+            List.of("sh", "-c", "umask 077 && \"$0\" --root \"$1\"", install, dir.toString()))
         .orFail();
     List<String> hidden;
     try (Stream<Path> files = Files.walk(dir.resolve("usr"))) {
@@ -97,7 +98,8 @@ class SystemPackagesIT {
   void prometheusAcceptsTheAlertRules() throws IOException {
     assumeTrue(there("promtool"), "promtool is not installed");
     Path rules = TOP.resolve("docs/alerts.yml");
-    String said = Commands.attempt(List.of("promtool", "check", "rules", rules.toString())).orFail();
+    String said =
+        Commands.attempt(List.of("promtool", "check", "rules", rules.toString())).orFail();
     long count = Files.readAllLines(rules).stream().filter(l -> l.contains("- alert:")).count();
     assertTrue(said.contains("SUCCESS: " + count + " rules found"), said);
   }

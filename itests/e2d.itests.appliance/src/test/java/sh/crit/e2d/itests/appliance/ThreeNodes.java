@@ -1,14 +1,8 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
-import sh.crit.e2d.itests.harness.Distribution;
-import java.util.Map;
 import static java.util.stream.Collectors.joining;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,7 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
 
 /** A cluster of three with short timeouts, and one key that must survive everything. */
 final class ThreeNodes implements AutoCloseable {
@@ -42,7 +42,10 @@ final class ThreeNodes implements AutoCloseable {
   ThreeNodes(Path dir, String more) {
     Ports ports = Ports.free(HOSTS);
     peers = HOSTS.stream().map(h -> h + ":" + ports.gossip()).collect(joining(", "));
-    nodes = HOSTS.stream().map(h -> Node.of(dir.resolve(h), new Loopback(h, ports), settings(h, more))).toList();
+    nodes =
+        HOSTS.stream()
+            .map(h -> Node.of(dir.resolve(h), new Loopback(h, ports), settings(h, more)))
+            .toList();
   }
 
   private String settings(String host, String more) {
@@ -105,7 +108,8 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private Process startByHand(Node node, String founders) {
-    return Commands.start(List.of(
+    return Commands.start(
+        List.of(
             Distribution.etcd("etcd"),
             "--name=" + byHand(node),
             "--data-dir=" + node.dataDir(),
@@ -113,7 +117,9 @@ final class ThreeNodes implements AutoCloseable {
             "--listen-peer-urls=" + node.peerUrl(),
             "--initial-advertise-peer-urls=" + node.peerUrl(),
             "--listen-client-urls=" + node.clientUrl(),
-            "--advertise-client-urls=" + node.clientUrl()), Map.of(), node.config().resolveSibling("by-hand.log"));
+            "--advertise-client-urls=" + node.clientUrl()),
+        Map.of(),
+        node.config().resolveSibling("by-hand.log"));
   }
 
   List<Node> all() {

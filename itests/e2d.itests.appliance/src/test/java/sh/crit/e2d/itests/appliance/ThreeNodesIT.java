@@ -1,14 +1,11 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Loopback;
 import static java.util.stream.Collectors.joining;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -31,6 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Loopback;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** The life of one cluster of three; each test continues where the previous one ended. */
@@ -64,7 +64,9 @@ class ThreeNodesIT {
     int known = index < 3 ? 3 : HOSTS.size();
     String peers = IntStream.range(0, known).mapToObj(this::peer).collect(joining(", "));
     Node node =
-        Node.of(dir.resolve("node" + index), new Loopback(HOSTS.get(index), ports),
+        Node.of(
+            dir.resolve("node" + index),
+            new Loopback(HOSTS.get(index), ports),
             "requiredClusterSize: 3%ndiscovery:%n  initialPeers: [%s]".formatted(peers));
     all.add(node);
     return node;
@@ -87,8 +89,7 @@ class ThreeNodesIT {
   @Test
   @Order(1)
   void afterAPowerFailureEtcdStartsFirst() throws IOException {
-    nodes.forEach(
-        n -> await().until(() -> Files.exists(n.files().etcdRestart())));
+    nodes.forEach(n -> await().until(() -> Files.exists(n.files().etcdRestart())));
     nodes.forEach(Node::powerOff);
 
     Node first = nodes.get(0);

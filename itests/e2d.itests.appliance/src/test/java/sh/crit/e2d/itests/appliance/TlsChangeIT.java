@@ -1,12 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Distribution;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -20,6 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** A cluster that was founded without certificates changes to TLS while clients write. */
@@ -82,11 +82,7 @@ class TlsChangeIT {
 
   /** Only the appliance ends, and another one adopts the running etcd. */
   private static void exchange(Node node, Map<String, String> environment) {
-    long etcd =
-        await("a running etcd")
-            .until(node::etcd, Optional::isPresent)
-            .orElseThrow()
-            .pid();
+    long etcd = await("a running etcd").until(node::etcd, Optional::isPresent).orElseThrow().pid();
     node.e2d("detach").orFail();
     await().until(() -> node.jvm().isEmpty());
     assertEquals(etcd, node.etcd().orElseThrow().pid());

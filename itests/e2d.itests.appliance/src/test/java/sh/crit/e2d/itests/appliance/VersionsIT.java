@@ -1,13 +1,9 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Distribution;
-import sh.crit.e2d.itests.harness.Trees;
-import static sh.crit.e2d.itests.harness.Waits.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -21,6 +17,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.room.Seats;
 

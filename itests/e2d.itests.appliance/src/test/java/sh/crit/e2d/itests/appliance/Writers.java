@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.appliance;
 
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.Waits;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Clients that continuously write to each node, without retries. */
 final class Writers implements AutoCloseable {
@@ -77,8 +77,7 @@ final class Writers implements AutoCloseable {
   /** Waits until one more write to each node has succeeded or failed. */
   void awaitAnswers() {
     answered.clear();
-    await("a write to each node")
-        .until(() -> answered.size() == threads.size());
+    await("a write to each node").until(() -> answered.size() == threads.size());
   }
 
   long sent() {

@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Trees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -16,6 +14,8 @@ import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.PairLedger;
 import sh.crit.e2d.itests.chaos.trial.Abilities;
 import sh.crit.e2d.itests.chaos.trial.TrialRun;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
 
 /**
  * The test of crossings. It runs whole appliances in set-ups that it draws, plays faults on them,

@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.harness.Trees;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,11 +15,13 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.chaos.history.Audit;
-import sh.crit.e2d.itests.chaos.history.History;
-import sh.crit.e2d.itests.chaos.history.Load;
 import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.History;
+import sh.crit.e2d.itests.harness.history.Load;
 
 /**
  * Three appliances upgrade etcd because of a changed configuration, while clients write and read.

@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Commands;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**

@@ -1,12 +1,12 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
 /**

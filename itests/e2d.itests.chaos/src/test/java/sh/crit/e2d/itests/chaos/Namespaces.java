@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Commands;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.itests.harness.Commands;
 
 /** Runs a main class in user, network, mount and process namespaces of its own. */
 final class Namespaces {

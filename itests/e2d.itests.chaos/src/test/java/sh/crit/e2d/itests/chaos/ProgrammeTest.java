@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Trees;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +17,7 @@ import sh.crit.e2d.itests.chaos.fault.Fault;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.Round;
 import sh.crit.e2d.itests.chaos.trial.Abilities;
+import sh.crit.e2d.itests.harness.Trees;
 
 class ProgrammeTest {
   private static final Abilities WITHOUT_ROOT =

@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos;
 
-import sh.crit.e2d.itests.harness.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,6 +17,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
 /** A real S3 server with TLS on the bridge, and a proxy that leads to it whatever is asked for. */

@@ -1,13 +1,8 @@
 package sh.crit.e2d.itests.harness;
-import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
-import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.spi.command.Call;
-import sh.crit.e2d.testkit.room.Booking;
+
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -30,6 +25,13 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
+import sh.crit.e2d.launcher.internal.client.ControlClient;
+import sh.crit.e2d.spi.command.Call;
+import sh.crit.e2d.testkit.room.Booking;
 
 /** One packaged e2d on a machine, controlled by its commands as a user does. */
 public class Node implements AutoCloseable {
@@ -232,7 +234,8 @@ public class Node implements AutoCloseable {
       takeSeat();
     }
     Commands.Result result = Commands.attempt(command(script, words));
-    String entry = "%s %s %s%n%s%n".formatted(Instant.now(), script, List.of(words), result.output());
+    String entry =
+        "%s %s %s%n%s%n".formatted(Instant.now(), script, List.of(words), result.output());
     try {
       Files.writeString(dir.resolve("commands.log"), entry, CREATE, APPEND);
     } catch (IOException e) {

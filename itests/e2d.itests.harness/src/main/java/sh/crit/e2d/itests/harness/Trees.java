@@ -1,10 +1,10 @@
 package sh.crit.e2d.itests.harness;
 
-import java.nio.file.LinkOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
@@ -34,7 +34,10 @@ public final class Trees {
     }
   }
 
-  /** Replaces a file by a rename, so that neither a reader nor a power failure finds a part of the text. */
+  /**
+   * Replaces a file by a rename, so that neither a reader nor a power failure finds a part of the
+   * text.
+   */
   public static void replace(Path file, String text) {
     Path next = write(file.resolveSibling(file.getFileName() + ".next"), text);
     try {

@@ -1,16 +1,18 @@
 package sh.crit.e2d.itests.harness;
 
-import org.awaitility.core.ConditionFactory;
-import org.awaitility.Awaitility;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Waits for conditions, and for the duration of a fault. */
 public final class Waits {
-  /** The machines of tests are slow and shared; a condition that holds is noticed at once anyway. */
+  /**
+   * The machines of tests are slow and shared; a condition that holds is noticed at once anyway.
+   */
   public static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final Duration MAX = Duration.ofMinutes(3);

@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import sh.crit.e2d.itests.harness.Access;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListResponse;
 import io.etcd.jetcd.api.StatusResponse;
@@ -20,10 +19,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Appliances that know each other's addresses, and their state as seen from outside. */
 public final class ChaosCluster implements AutoCloseable {

@@ -1,31 +1,21 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.harness.Access;
-import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
+import sh.crit.e2d.itests.chaos.net.Host;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.net.Host;
 
 /** A host of its own with a packaged appliance, a plain etcd, or both. */
 public final class ChaosNode extends Node {
@@ -33,7 +23,6 @@ public final class ChaosNode extends Node {
   private static final long WITHIN_THE_RECORDS = 400;
 
   private static final int SYSTEM_MEGABYTES = 16;
-
 
   private final Path dir;
   private final Host host;

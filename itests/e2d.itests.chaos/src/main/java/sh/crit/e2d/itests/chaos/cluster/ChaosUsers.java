@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.harness.Access;
 import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
 import io.etcd.jetcd.api.AuthEnableRequest;
@@ -13,6 +11,8 @@ import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
 import io.etcd.jetcd.api.Permission;
 import io.grpc.Channel;
 import java.time.Duration;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /** Makes etcd's users. */
 public final class ChaosUsers {

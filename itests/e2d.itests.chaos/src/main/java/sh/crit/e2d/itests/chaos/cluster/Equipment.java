@@ -1,8 +1,8 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import sh.crit.e2d.itests.harness.Access;
 import java.nio.file.Path;
 import java.util.List;
+import sh.crit.e2d.itests.harness.Access;
 
 /**
  * What the machines of a cluster have.

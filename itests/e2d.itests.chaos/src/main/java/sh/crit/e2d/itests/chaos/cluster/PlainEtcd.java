@@ -1,15 +1,13 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import sh.crit.e2d.itests.harness.Commands;
-import java.util.Map;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
 

@@ -1,11 +1,10 @@
 package sh.crit.e2d.itests.chaos.cluster;
 
-import java.util.stream.Stream;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@code e2d status} has answered on one node.

@@ -8,9 +8,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /** Bundles that an operator updates in the shell of a running node. */
 final class BundleSwaps {

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * Copies of the members' disks run in another network, with the same store and a short retention.

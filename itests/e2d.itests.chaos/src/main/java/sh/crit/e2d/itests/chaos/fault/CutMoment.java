@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * A random moment of an operation, shortly after one of its files has changed on any node. A time

@@ -8,10 +8,10 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.SnapshotRequest;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * Makes the database of an etcd stand still, while it goes on voting and writing its log. A backup

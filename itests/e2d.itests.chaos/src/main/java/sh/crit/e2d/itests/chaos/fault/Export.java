@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.Duty;
-import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
-import sh.crit.e2d.itests.chaos.history.Audit;
-import sh.crit.e2d.itests.chaos.history.History;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.History;
 
 /**
  * A file that {@code e2d snapshot export} has written. It lasts until that companion's next one.

@@ -8,13 +8,13 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
-import sh.crit.e2d.itests.chaos.history.Clientele;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Clientele;
 
 /** The databases get much free space, and the maintenance window decides what e2d does about it. */
 public final class Fragmentation {

@@ -8,12 +8,12 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Repeater;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.chaos.plan.Factor;
 
 /** Members that are healthy but have much to do. Nothing justifies an action against them. */
 final class HardWork {

@@ -8,10 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.chaos.history.Audit;
-import sh.crit.e2d.itests.chaos.history.History;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.History;
 
 /** Faults that may lose the latest writes. All earlier ones must still exist afterwards. */
 final class Losses {

@@ -1,9 +1,9 @@
 package sh.crit.e2d.itests.chaos.fault;
 
 import java.util.List;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /** Companions lose their store, or what was in it. */
 final class LostStores {

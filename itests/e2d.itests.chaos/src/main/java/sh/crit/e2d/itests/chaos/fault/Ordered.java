@@ -1,9 +1,9 @@
 package sh.crit.e2d.itests.chaos.fault;
 
 import java.time.Duration;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * Orders of an operator, through the commands of the package. A node may refuse one during another

@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.chaos.history.History;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.History;
 
 /** The owner of plain etcds puts another cluster in the place of the one that was backed up. */
 final class OwnerLosses {

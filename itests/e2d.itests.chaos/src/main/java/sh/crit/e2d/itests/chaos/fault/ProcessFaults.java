@@ -1,11 +1,11 @@
 package sh.crit.e2d.itests.chaos.fault;
 
-import sh.crit.e2d.itests.harness.Commands;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.harness.Commands;
 
 /** Processes that are killed or frozen for a few seconds, and what happens to their data then. */
 final class ProcessFaults {

@@ -3,11 +3,11 @@ package sh.crit.e2d.itests.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.Fleet;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Machines that never return, and whose replacements have new addresses. */
 final class ReplacedMachines {

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
+import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
-import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 
 /** Checks the file that the companions save, through the exports of one of them. */
 record SavedFileVerdict(Stage stage, ChaosNode companion) {

@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
-import sh.crit.e2d.itests.harness.Repeater;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** One round, as the scripts of its faults see it: the victims, the time, and the verdicts. */
 public final class Scene {

@@ -2,10 +2,10 @@ package sh.crit.e2d.itests.chaos.fault;
 
 import java.time.Duration;
 import java.util.regex.Pattern;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Disks that are slow, stand still, or take no writes. */
 final class SickDisks {

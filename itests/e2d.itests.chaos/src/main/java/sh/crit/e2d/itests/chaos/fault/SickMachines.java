@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.MachineLimits;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Machines that lack memory, processor time, files or the right time, and etcds that crash. */
 public final class SickMachines {

@@ -3,12 +3,12 @@ package sh.crit.e2d.itests.chaos.fault;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
-import sh.crit.e2d.itests.chaos.history.Clientele;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.history.Clientele;
 
 /**
  * A running set-up, on which faults are played.

@@ -7,12 +7,12 @@ import io.etcd.jetcd.api.MaintenanceGrpc;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.Disk;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * Stores that would cost etcd its time or its disk. Each fault has a store of its own, and returns

@@ -1,6 +1,5 @@
 package sh.crit.e2d.itests.chaos.net;
 
-import sh.crit.e2d.itests.harness.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Machine;
 import sh.crit.e2d.itests.harness.Waits;
 
 /**

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.chaos.cluster.MinioServer;
 import sh.crit.e2d.itests.chaos.fault.Fault;
 import sh.crit.e2d.itests.chaos.fault.SickMachines;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
+import sh.crit.e2d.itests.harness.Commands;
 
 /**
  * What this machine has at hand.

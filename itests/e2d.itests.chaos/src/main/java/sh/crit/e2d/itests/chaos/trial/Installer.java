@@ -7,17 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.ChaosUsers;
 import sh.crit.e2d.itests.chaos.cluster.Duty;
 import sh.crit.e2d.itests.chaos.cluster.Equipment;
-import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
 import sh.crit.e2d.itests.chaos.cluster.MinioServer;
 import sh.crit.e2d.itests.chaos.fault.ChangedValues;
@@ -26,6 +21,11 @@ import sh.crit.e2d.itests.chaos.net.Family;
 import sh.crit.e2d.itests.chaos.net.Network;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Builds the cluster of a set-up, as its operator would. */
 final class Installer {

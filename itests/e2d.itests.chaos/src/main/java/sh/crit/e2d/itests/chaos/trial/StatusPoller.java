@@ -3,12 +3,12 @@ package sh.crit.e2d.itests.chaos.trial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.itests.harness.Repeater;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.fault.Excuses;
 import sh.crit.e2d.itests.chaos.fault.Stage;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Asks each running node for its status again and again, and demands an answer within seconds. */
 final class StatusPoller implements AutoCloseable {

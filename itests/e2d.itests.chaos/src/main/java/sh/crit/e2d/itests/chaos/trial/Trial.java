@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
-import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.fault.ChangedValues;
 import sh.crit.e2d.itests.chaos.fault.CompanionVerdict;
 import sh.crit.e2d.itests.chaos.fault.Excuses;
 import sh.crit.e2d.itests.chaos.fault.Scene;
 import sh.crit.e2d.itests.chaos.fault.Stage;
-import sh.crit.e2d.itests.chaos.history.Audit;
-import sh.crit.e2d.itests.chaos.history.Clientele;
-import sh.crit.e2d.itests.chaos.history.History;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.Round;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.Clientele;
+import sh.crit.e2d.itests.harness.history.History;
 
 /** The cluster and the clients of one set-up, and the verdict on each round. */
 final class Trial implements AutoCloseable {

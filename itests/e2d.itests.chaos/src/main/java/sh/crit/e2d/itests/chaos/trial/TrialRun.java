@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.plan.Covering;
 import sh.crit.e2d.itests.chaos.plan.PairLedger;
 import sh.crit.e2d.itests.chaos.plan.Round;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** One run of the tool: it goes through set-ups and their rounds, and writes the report. */
 public final class TrialRun {

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.chaos.fault.FaultCatalog;
+import sh.crit.e2d.itests.harness.Trees;
 
 @Tag("long")
 class CoveringTest {

@@ -1,11 +1,11 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * All clients of a cluster: one holds a lock, one watches, and the others write and read. Silent

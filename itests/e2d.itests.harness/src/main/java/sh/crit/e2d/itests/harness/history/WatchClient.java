@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -13,10 +13,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.itests.harness.Repeater;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * A client that watches the keys of the others. When its stream ends or falls silent while others

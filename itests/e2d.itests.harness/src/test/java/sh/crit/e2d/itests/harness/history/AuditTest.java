@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Audits a real etcd whose keys were altered. */

@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

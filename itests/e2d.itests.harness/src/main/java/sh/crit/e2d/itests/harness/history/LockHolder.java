@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
 
@@ -16,10 +16,10 @@ import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.harness.Repeater;
-import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Repeater;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * A client that holds a lock: a key on a lease. Like etcd's client, it renews the lease after a

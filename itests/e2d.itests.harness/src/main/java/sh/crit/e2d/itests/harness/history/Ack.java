@@ -1,4 +1,4 @@
-package sh.crit.e2d.itests.chaos.history;
+package sh.crit.e2d.itests.harness.history;
 
 /**
  * An acknowledged write.
