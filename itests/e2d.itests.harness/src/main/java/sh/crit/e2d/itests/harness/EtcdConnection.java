@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The client port of one etcd. Every call has a deadline. After a failure a new connection is used,
@@ -46,6 +47,7 @@ public final class EtcdConnection implements AutoCloseable {
 
   private final int port;
   private final Access access;
+  private final UnaryOperator<NettyChannelBuilder> options;
   private String address;
   private ManagedChannel channel;
   private volatile String token = "";
@@ -58,6 +60,13 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** Connects at the first call. */
   public EtcdConnection(String address, int port, Access access) {
+    this(address, port, access, UnaryOperator.identity());
+  }
+
+  /** Connects at the first call, with options that replace the usual ones. */
+  public EtcdConnection(
+      String address, int port, Access access, UnaryOperator<NettyChannelBuilder> options) {
+    this.options = options;
     this.address = address;
     this.port = port;
     this.access = access;
@@ -70,8 +79,11 @@ public final class EtcdConnection implements AutoCloseable {
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .flowControlWindow(WINDOW_BYTES)
             .proxyDetector(target -> null)
+            .maxInboundMessageSize(Integer.MAX_VALUE)
             .disableRetry();
-    return access.tls().map(builder::sslContext).orElseGet(builder::usePlaintext).build();
+    return options
+        .apply(access.tls().map(builder::sslContext).orElseGet(builder::usePlaintext))
+        .build();
   }
 
   /** Writes a key; the response has the revision of the write. */

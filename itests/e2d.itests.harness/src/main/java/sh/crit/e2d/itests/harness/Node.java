@@ -291,6 +291,12 @@ public class Node implements AutoCloseable {
     }
   }
 
+  /** Repeats {@link #ask} until the command succeeds. */
+  public Commands.Result awaitSuccess(String... words) {
+    return Waits.await(this + " to accept " + List.of(words))
+        .until(() -> ask(words), answer -> answer.exit() == 0);
+  }
+
   /** Returns the status, which is empty while e2d does not answer. */
   public Optional<JsonObject> status() {
     return parsed(ask("status"));
@@ -341,11 +347,20 @@ public class Node implements AutoCloseable {
         .until(() -> ask("snapshot", "status").out().contains("changes are stored up to revision"));
   }
 
+  /** Opens a connection to its client port. */
+  public EtcdConnection connect(Access access) {
+    return new EtcdConnection(address(), machine.ports().client(), access);
+  }
+
   /** Runs the appliance's etcdctl against its client port. */
   public Commands.Result etcdctl(String... arguments) {
+    return etcdctl(clientUrl(), List.of(arguments));
+  }
+
+  Commands.Result etcdctl(String url, List<String> arguments) {
     List<String> line = new ArrayList<>(List.of(home.resolve("etcd/etcdctl").toString()));
-    line.addAll(List.of("--endpoints", clientUrl(), "--dial-timeout=20s", "--command-timeout=20s"));
-    line.addAll(List.of(arguments));
+    line.addAll(List.of("--endpoints", url, "--dial-timeout=20s", "--command-timeout=20s"));
+    line.addAll(arguments);
     return Commands.attempt(line);
   }
 

@@ -134,8 +134,9 @@ public final class ChaosNode extends Node {
   }
 
   /** Opens a further connection, which follows the node's address and ends with the node. */
+  @Override
   public EtcdConnection connect(Access access) {
-    EtcdConnection connection = new EtcdConnection(host.address(), 2379, access);
+    EtcdConnection connection = super.connect(access);
     connection.useLogin(logins);
     connections.add(connection);
     return connection;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * All clients of a cluster: one holds a lock, one watches, and the others write and read. Silent
@@ -52,8 +51,7 @@ public final class Clientele implements AutoCloseable {
   /** Waits until a write that begins from now on has been acknowledged. */
   public void awaitWrite() {
     try (Load further = load()) {
-      long before = history.written();
-      Waits.until("a write", () -> history.written() > before + further.clients());
+      further.awaitWrite();
     }
   }
 

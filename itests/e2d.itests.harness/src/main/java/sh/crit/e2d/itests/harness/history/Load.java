@@ -7,11 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Clients that write and read continuously. Each switches to the next member when one fails. */
 public final class Load implements AutoCloseable {
@@ -22,6 +26,8 @@ public final class Load implements AutoCloseable {
   private final History history;
   private final List<EtcdConnection> endpoints;
   private final Duration deadline;
+  private final AtomicLong answered = new AtomicLong();
+  private final Set<String> failures = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(WRITERS + READERS);
 
@@ -46,6 +52,17 @@ public final class Load implements AutoCloseable {
   /** Returns the maximum number of concurrent requests. */
   public int clients() {
     return WRITERS + READERS;
+  }
+
+  /** Waits until a write that begins from now on has been acknowledged. */
+  public void awaitWrite() {
+    long before = answered.get();
+    Waits.until("a write", () -> answered.get() > before + WRITERS);
+  }
+
+  /** Returns the distinct errors that writes have got. */
+  public Set<String> failures() {
+    return Set.copyOf(failures);
   }
 
   /** A client that fails unnoticed would make every check easier to pass. */
@@ -73,7 +90,9 @@ public final class Load implements AutoCloseable {
       try {
         PutResponse answer = endpoint(at).put(key, key, deadline);
         history.written(key, answer.getHeader(), before);
+        answered.incrementAndGet();
       } catch (StatusRuntimeException e) {
+        failures.add(endpoint(at) + ": " + e.getMessage());
         history.unanswered();
         at++;
       }
