@@ -23,8 +23,8 @@ class CoveringTest {
   private static final List<Round> SINGLES =
       FaultCatalog.drawn().stream().map(fault -> new Round(List.of(fault))).toList();
 
-  /** At half a minute for each, these are three and a half hours. */
-  private static final int ENOUGH_ROUNDS = 420;
+  /** At half a minute for each, these are three hours. */
+  private static final int ENOUGH_ROUNDS = 360;
 
   @TempDir Path dir;
 
@@ -61,7 +61,7 @@ class CoveringTest {
     assertTrue(table.contains(" 0 missing"), table);
     assertTrue(new Covering(SET_UPS, SINGLES, ledger(), 3).isComplete());
     long doubles = first.stream().filter(r -> r.faults().size() == 2).count();
-    assertTrue(doubles > first.size() / 7, doubles + " rounds have two faults");
+    assertTrue(doubles > first.size() / 6, doubles + " rounds have two faults");
   }
 
   @Test
