@@ -72,6 +72,14 @@ pom_property() { sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$top/pom.xml"; } # name
 # The files of other versions may still lie in distribution/target.
 e2d_version() { pom_property version | sed -n 1p; }
 
+# Runs Maven on an overlay over the checkout, whose target directories other jobs are using. New files appear in $work/changed.
+private_maven() { # arguments
+  mkdir -p "$work"/{changed,overlay}
+  # shellcheck disable=SC2016 # the inner shell expands them
+  MAVEN_OPTS="${MAVEN_OPTS:-} -Duser.home=$HOME" unshare --map-root-user --mount sh -ec 'mount -t overlay -o "$1" overlay "$0"; cd "$0"; shift
+    exec ./mvnw -B -Dspotless.check.skip "$@"' "$top" "lowerdir=$top,upperdir=$work/changed,workdir=$work/overlay,userxattr" "$@" </dev/null
+}
+
 # Makes a release of the tracked files as they are, whether they are committed or not.
 make_release() { # directory for a clone, directory of the release
   local commit
@@ -118,13 +126,14 @@ exec {empty}<> <(:)
 pause() { read -r -t "$1" -u "$empty" || true; } # seconds
 
 # Repeats a command every $poll seconds until it succeeds, and leaves its last output in $work/seen. Returns 1 when the time is up.
-# Between two attempts it calls the function that $watchdog names.
+# Between two attempts it calls the function that $watchdog names. A command of e2d takes a third of a CPU second, so without $poll
+# the pause grows from one second to three.
 within() { # seconds, command
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) attempts=0
   until "${@:2}" >"$work/seen" 2>&1; do
     "${watchdog:-true}"
     [ "$SECONDS" -lt "$deadline" ] || { echo "gave up waiting for: ${*:2}"; tail -n 40 "$work/seen"; return 1; } >&"$errors"
-    pause "${poll:-1}"
+    pause "${poll:-$((++attempts < 10 ? 1 + attempts / 5 : 3))}"
   done
 }
 

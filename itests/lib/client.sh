@@ -33,3 +33,19 @@ measure() { # name, or "-" to leave the lock unread
 }
 
 report() { measure "$1"; echo "$line"; }
+
+# Writes keys to node 1, as the lines of its input order: prefix, first number, number of keys, bytes of each.
+write_keys() {
+  "$java" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.util.logging.config.file=/dev/null \
+    -cp "$classes:$top/itests/e2d.itests.chaos/target/lib/*" sh.crit.e2d.itests.appliance.UsageLoad 127.0.0.1 "$client"
+}
+
+ratio() { awk -v a="$1" -v b="$2" 'BEGIN {printf "%.3f\n", a / b}'; }
+
+# Prints a figure, and sets "missed" to 1 if it is out of bounds.
+missed=0
+expect() { # what, figure, least, most
+  local verdict=''
+  awk -v x="$2" -v a="$3" -v b="$4" 'BEGIN {exit !(x >= a && x <= b)}' || { verdict="MISSED: not from $3 to $4"; missed=1; }
+  printf '%-58s %10s  %s\n' "$1" "$2" "$verdict"
+}

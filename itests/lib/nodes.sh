@@ -2,6 +2,8 @@
 # Nodes on loopback. Node N listens at 127.0.0.N, and has nodeN.yaml, dataN and applianceN.log in $work. When the script ends, all
 # processes in "pids" are killed, and $work is removed.
 
+# A script may source several libraries that build on this one.
+[ -z "${block_lock:-}" ] || return 0
 . "$(dirname "${BASH_SOURCE[0]}")/base.sh"
 find_appliance
 require flock openssl
@@ -97,6 +99,9 @@ configure() { # size, further lines
 homes=()
 e2d() { "${homes[$1]:-$home}/bin/e2d" "${@:2}" -c "$work/node$1.yaml"; } # node, command
 
+# The shell takes all that follows its options for the line.
+shell() { "${homes[$1]:-$home}/bin/e2d" shell -c "$work/node$1.yaml" "$2"; } # node, line
+
 # The log is emptied before the fork, so that the caller cannot read that of the former run.
 run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" & } >"$work/appliance$1.log" 2>&1 # node
 
@@ -176,6 +181,22 @@ has_value() { listens "$1" && [ "$(ctl "$1" get "$2" --print-value-only)" = "$3"
 revision() { ctl "$1" get any -w fields | field Revision; } # node
 
 count_keys() { ctl "$1" get "$2" --prefix --limit 1 --keys-only -w fields | field Count; } # node, prefix
+
+# Writes 32 keys, because etcd keeps thousands of requests in memory, and fewer for a member that is away if they are large.
+write_megabyte() { # prefix of at most 9 characters
+  local part key url puts=()
+  [ -e "$work/megabyte" ] || echo "\"value\":\"$(head -c 31250 /dev/urandom | base64 -w 0)\"}" >"$work/megabyte"
+  key=$(printf '%-9s' "$1" | base64) url=$(urls 1)/v3/kv/put
+  for part in {1001..1032}; do
+    puts+=(--next -f --noproxy '*' --json "{\"key\":\"$key$part\"," --json "@$work/megabyte" "$url")
+  done
+  http --no-progress-meter --fail-early --parallel "${puts[@]:1}" >/dev/null
+}
+
+delete_and_compact() { # prefix
+  ctl 1 del "$1" --prefix
+  ctl_timeout=5m ctl 1 compact --physical "$(revision 1)"
+}
 
 # Prints the node that leads, and fails if there is none.
 leader() {
@@ -301,7 +322,7 @@ switch_off() { # nodes
 
 wipe() { # nodes
   local n
-  switch_off "$@"
+  switch_off "${@:-${cluster[@]}}"
   for n in "${@:-${cluster[@]}}"; do rm -rf "$work/data$n"; done
 }
 
