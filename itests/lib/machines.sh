@@ -11,22 +11,23 @@ ip address add "$hub/32" dev lo
 
 on_machine() { nsenter --target "${machines[$1]}" --net --mount "${@:2}"; } # node, command
 
-e2d() { on_machine "$1" "$home/bin/e2d" "${@:2}" -c "$work/node$1.yaml"; } # node, command
+# A node without a machine runs where the script does.
+e2d() { ${machines[$1]:+on_machine "$1"} "$home/bin/e2d" "${@:2}" -c "$work/node$1.yaml"; } # node, command
 
 run_node() { # node
-  nsenter --target "${machines[$1]}" --net --mount "$home/bin/e2d" run -c "$work/node$1.yaml" &
+  ${machines[$1]:+nsenter --target "${machines[$1]}" --net --mount} "$home/bin/e2d" run -c "$work/node$1.yaml" &
 } >"$work/appliance$1.log" 2>&1
 
 new_boot_id() { cat /proc/sys/kernel/random/uuid >"$work/boot$1"; } # node
 
 # The machine lasts until the processes in "pids" are killed.
-add_machine() { # node, the node whose IP and MAC addresses it has
+add_machine() { # node, the node whose IP and MAC addresses it has, optionally another one for the MAC address
   unshare --net --mount sleep infinity &
   machines[$1]=$!
   pids+=($!)
   poll=0.05 await "machine $1 has its namespaces" grep -x sleep "/proc/$!/comm"
   new_boot_id "$1"
-  ip link add "v$!" up type veth peer name eth0 address "02:00:00:00:00:0$2" netns $!
+  ip link add "v$!" up type veth peer name eth0 address "02:00:00:00:00:0${3:-$2}" netns $!
   on_machine "$1" sh -ec "mount --bind '$work/boot$1' /proc/sys/kernel/random/boot_id
     ip link set lo up; ip link set eth0 up; ip address add $node_net.$2/24 dev eth0"
 }
