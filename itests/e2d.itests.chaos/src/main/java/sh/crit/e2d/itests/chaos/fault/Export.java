@@ -49,7 +49,7 @@ record Export(Path file, long revision, String notes) {
   }
 
   /** Tries an export, and returns the state of the owner if a refusal names that. */
-  static Optional<String> adviceOf(ChaosNode companion) {
+  private static Optional<String> adviceOf(ChaosNode companion) {
     Path file = companion.output().resolveSibling("export.db");
     Trees.delete(file);
     String answer = companion.e2d("snapshot", "export", "--file", file.toString()).output();

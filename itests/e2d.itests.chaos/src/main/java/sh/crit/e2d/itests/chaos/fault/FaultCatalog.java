@@ -67,10 +67,6 @@ public final class FaultCatalog {
           fault("omitted-keys", ALONE, Scenarios::omittedKeys),
           fault("stalled-store", ALONE, StoreFaults::stalled, ROOT),
           fault("filling-disk", ALONE, StoreFaults::fillingDisk),
-          fault("second-group", ALONE, SecondClusters::group),
-          fault("copy", ALONE, SecondClusters::copy),
-          fault("clone", ALONE, Clones::stopped),
-          fault("clone-outlives", ALONE, Clones::outliving),
           fault("order-restore", ALONE, Losses::orderedRestore),
           fault("replace-killed", FIRST, ReplacedMachines::killed, TAKES_DATA),
           fault("replace-announced", ALONE, ReplacedMachines::announced),
@@ -120,8 +116,7 @@ public final class FaultCatalog {
           fault("owner-rebuild", ALONE, OwnerLosses::rebuild),
           fault("owner-rebuild-same", ALONE, OwnerLosses::rebuildSame),
           fault("owner-rollback", ALONE, OwnerLosses::rollback),
-          fault("owner-old-disks", ALONE, OwnerLosses::oldDisks),
-          fault("owner-rehearsal", ALONE, SecondClusters::rehearsal));
+          fault("owner-old-disks", ALONE, OwnerLosses::oldDisks));
 
   private FaultCatalog() {}
 

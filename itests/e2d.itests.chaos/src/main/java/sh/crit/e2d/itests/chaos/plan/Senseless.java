@@ -17,7 +17,7 @@ public final class Senseless {
   private static final String ONLY_FOR_COMPANIONS =
       "store-cut store-down store-emptied owner-compact owner-defrag owner-replace owner-upgrade"
           + " owner-users owner-restore owner-rebuild owner-rebuild-same owner-rollback"
-          + " owner-old-disks owner-rehearsal change-file";
+          + " owner-old-disks change-file";
 
   /** All other faults test how a node looks after its own etcd. */
   private static final List<String> FOR_COMPANIONS =
@@ -66,7 +66,7 @@ public final class Senseless {
           new Rule(
               "backups=off",
               "there is no store",
-              "stalled-store filling-disk second-group copy clone clone-outlives"),
+              "stalled-store filling-disk"),
           new Rule("store=directory", "only a bucket keeps old versions", "intruder"),
           new Rule("store=s3", "it needs a store on a node's disk", "stalled-store filling-disk"),
           new Rule("store=s3", "it breaks the link to a directory", "store-cut store-down"),
