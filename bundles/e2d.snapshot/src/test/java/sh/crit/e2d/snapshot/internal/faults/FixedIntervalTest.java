@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.faults;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.BackupView;
 
 /** A node with the default interval of five minutes, and all its schedules. */
 @ExtendWith(Quiet.class)
@@ -66,6 +68,20 @@ class FixedIntervalTest {
     pass(150);
     assertEquals(3, world.list().size());
     assertTrue(machine.offers().newest().isPresent());
+  }
+
+  @Test
+  void thePublishedObjectIsRenewedEachIntervalAlthoughChangesAreRecorded() throws E2dException {
+    machine = new Machine(world, world.store, () -> true);
+    pass(30);
+    for (int i = 0; i < 3; i++) {
+      world.change();
+      pass(340);
+
+      BackupView newest = world.list().get(0);
+      assertEquals(world.etcd.revision, newest.revision());
+      assertArrayEquals(world.bytes(newest.url()), world.bytes(World.URL));
+    }
   }
 
   @Test
