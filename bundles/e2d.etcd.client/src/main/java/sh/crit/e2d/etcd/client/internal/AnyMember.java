@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
  * <p>Every operation first asks a member for its status. A member that does not answer, has no
  * leader or is a learner is skipped; nothing has been changed by then. If a member stops answering
  * after that, it is unknown whether the change took effect, so a change is never repeated at
- * another member.
+ * another member. It therefore gets all the remaining time, and not only one member's share.
  */
 final class AnyMember {
   private final ChannelPool channels;
@@ -69,7 +69,8 @@ final class AnyMember {
         StatusResponse status = calls.status();
         checkUsable(operation, url, status);
         begun = true;
-        return work.at(url, calls, status);
+        return work.at(
+            url, repeatable ? calls : new MemberCalls(operation, url, channels, deadline), status);
       } catch (E2dException e) {
         if (begun && !repeatable) {
           throw e;
