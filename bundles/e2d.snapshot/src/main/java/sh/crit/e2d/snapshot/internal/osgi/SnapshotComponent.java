@@ -1,6 +1,7 @@
 package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,8 @@ import sh.crit.e2d.spi.vitals.DataComparison;
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SnapshotConfig.class)
 public final class SnapshotComponent {
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
   private final AtomicReference<Appliance> appliance = new AtomicReference<>();
@@ -65,6 +68,7 @@ public final class SnapshotComponent {
   private final TrafficQuestions peers = new TrafficQuestions();
   private final ThreadTiming timing = new ThreadTiming();
   private final BundleContext context;
+  private final EtcdCluster cluster;
   private final BackupNode node;
   private List<ServiceRegistration<?>> services = List.of();
 
@@ -79,6 +83,7 @@ public final class SnapshotComponent {
       SnapshotConfig config)
       throws E2dException {
     this.context = context;
+    this.cluster = cluster;
     node =
         new BackupNode(
             BackupSettings.of(config, NodeMemory.ofNode(context::getProperty)),
@@ -97,7 +102,7 @@ public final class SnapshotComponent {
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
-    node.traffic().include(() -> peers.ask(sightings(), status()));
+    node.traffic().include(() -> peers.ask(sightings(), appliance().map(Appliance::status)));
     node.excuseOthersWhile(this::isUpgrading);
     node.start();
     node.watchFolder();
@@ -199,12 +204,27 @@ public final class SnapshotComponent {
     node.close();
   }
 
+  /** A busy node's reading of the cluster may time out for minutes while its etcd leads. */
   private boolean leads() {
     return status()
         .filter(
             status -> status.state() == NodeStatus.RUNNING || status.state() == NodeStatus.DEGRADED)
-        .filter(status -> !status.node().isEmpty() && status.leader().equals(status.node()))
+        .filter(
+            status ->
+                status.leader().isEmpty()
+                    ? reportsThatItLeads(status.clientUrl())
+                    : status.leader().equals(status.node()))
         .isPresent();
+  }
+
+  /** A leader that loses its quorum steps down within an election timeout. */
+  private boolean reportsThatItLeads(String clientUrl) {
+    try {
+      EtcdCluster.MemberStatus member = cluster.status(clientUrl, DEADLINE);
+      return member.leaderId() == member.memberId();
+    } catch (E2dException e) {
+      return false;
+    }
   }
 
   private boolean isUpgrading() {
@@ -222,8 +242,13 @@ public final class SnapshotComponent {
     return status().map(StatusView::clientUrl).orElse("");
   }
 
+  /** The full status waits for every member, and each turn of the recorder asks several times. */
   private Optional<StatusView> status() {
-    return Optional.ofNullable(appliance.get()).map(Appliance::status);
+    return appliance().map(Appliance::localStatus);
+  }
+
+  private Optional<Appliance> appliance() {
+    return Optional.ofNullable(appliance.get());
   }
 
   private List<PeerSighting> sightings() {

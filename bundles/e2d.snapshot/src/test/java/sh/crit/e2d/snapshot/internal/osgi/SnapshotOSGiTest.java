@@ -80,12 +80,16 @@ class SnapshotOSGiTest {
   }
 
   private void configure(String compression) throws Exception {
+    configure(compression, Duration.ofSeconds(1));
+  }
+
+  private void configure(String compression, Duration interval) throws Exception {
     Map<String, Object> config =
         Map.of(
             "url",
             dir.resolve("store/etcd.snapshot").toUri().toString(),
             "intervalMillis",
-            1000L,
+            interval.toMillis(),
             "compression",
             compression,
             "dataDir",
@@ -96,20 +100,24 @@ class SnapshotOSGiTest {
   }
 
   private static Appliance leading() {
+    return appliance(NodeStatus.RUNNING, "n1");
+  }
+
+  private static Appliance appliance(NodeStatus state, String leader) {
     StatusView status =
         new StatusView(
             "n1",
-            NodeStatus.RUNNING,
+            state,
             "",
             "c1",
             1,
             List.of(),
-            "n1",
+            leader,
             "3.5.30",
             1,
             false,
             "",
-            "",
+            FakeEtcd.ENDPOINT,
             "",
             false,
             List.of(),
@@ -124,7 +132,9 @@ class SnapshotOSGiTest {
             new Class<?>[] {Appliance.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "status" -> status;
+                  case "localStatus" -> status;
+                  case "status" ->
+                      throw new AssertionError("backups must not wait for other members");
                   case "hashCode" -> 1;
                   case "equals" -> proxy == arguments[0];
                   default -> method.getName();
@@ -176,6 +186,19 @@ class SnapshotOSGiTest {
     await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
 
     assertEquals("gzip", snapshots.list().get(0).compression());
+  }
+
+  /** With this interval, no other node than the leader's takes a backup during the test. */
+  @Test
+  void aNodeThatCannotReadTheClusterBacksUpIfItsMemberLeads() throws Exception {
+    BundleContext context = framework.context();
+    provide(context);
+    framework.install("e2d.storage.file").start();
+    context.registerService(Appliance.class, appliance(NodeStatus.DEGRADED, ""), null);
+    configure("gzip", Duration.ofMinutes(30));
+    Snapshots snapshots = framework.service(Snapshots.class);
+
+    await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
   }
 
   private void provide(BundleContext context) throws IOException {
