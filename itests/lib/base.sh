@@ -80,16 +80,6 @@ private_maven() { # arguments
     exec ./mvnw -B -Dspotless.check.skip "$@"' "$top" "lowerdir=$top,upperdir=$work/changed,workdir=$work/overlay,userxattr" "$@" </dev/null
 }
 
-# Makes a release of the tracked files as they are, whether they are committed or not.
-make_release() { # directory for a clone, directory of the release
-  local commit
-  commit=$(git -C "$top" stash create)
-  git clone -q --shared "$top" "$1"
-  git -C "$1" checkout -q "${commit:-$(git -C "$top" rev-parse HEAD)}"
-  "$1/distribution/release" "$2" >"$1.log" 2>&1 || fail "$(tail -n 40 "$1.log")"
-  rm -rf "$1"
-}
-
 now() { date +%s%N; }
 
 ms_since() { echo $((($(now) - $1) / 1000000)); } # result of "now"
