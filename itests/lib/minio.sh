@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # MinIO servers on loopback. Their administrator's keys are in the environment, and no other credentials are found.
 
-. "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
+# A script may have sourced nodes.sh through another library.
+[ -n "${block_lock:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/nodes.sh"
 require curl
 minio=$("$top/.ci/fetch" minio 2025.01.20) || skip 'MinIO cannot be installed'
 export AWS_ACCESS_KEY_ID=administrator AWS_SECRET_ACCESS_KEY=administrator AWS_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true

@@ -2,8 +2,6 @@
 # Nodes on loopback. Node N listens at 127.0.0.N, and has nodeN.yaml, dataN and applianceN.log in $work. When the script ends, all
 # processes in "pids" are killed, and $work is removed.
 
-# A script may source several libraries that build on this one.
-[ -z "${block_lock:-}" ] || return 0
 . "$(dirname "${BASH_SOURCE[0]}")/base.sh"
 find_appliance
 require flock openssl
@@ -225,7 +223,7 @@ backed_up() { compgen -G "$store/etcd.snapshot.history/2*${1:+-$1-}*.json"; } # 
 
 # Leaves the ID of the new backup in $backup.
 make_backup() { # node
-  step "node $1 has made a backup" e2d "$1" snapshot -o json
+  await "node $1 has made a backup" e2d "$1" snapshot -o json
   backup=$(grep -oE '[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]+' "$work/seen" | sed -n 1p)
 }
 
@@ -291,7 +289,7 @@ kill_etcds() { # pid files
   local pid found=()
   while read -r pid; do
     if grep -qsF "$work/" "/proc/$pid/cmdline"; then found+=("$pid"); fi
-  done < <(sed -n 's/^pid=//p' "$@" 2>/dev/null)
+  done < <(sed -n 's/^pid=//p' /dev/null "$@" 2>/dev/null)
   kill_now "${found[@]}"
 }
 
