@@ -75,6 +75,35 @@ class GroupSimTest {
     }
   }
 
+  /** The variations of itests/checks/auto-scaling, with the default timeout and no other faults. */
+  @ParameterizedTest
+  @CsvSource({
+    "TERMINATE_FIRST, 3, NOTICES, 1",
+    "TERMINATE_FIRST, 3, HOOKS, 1",
+    "TERMINATE_FIRST, 1, HOOKS, 2",
+    "LAUNCH_FIRST, 3, NOTICES, 1",
+    "LAUNCH_FIRST, 1, NOTICES, 1",
+    "EARLIER_RELEASE, 3, NOTICES, 4",
+    "SCALE_IN, 3, NOTICES, 1",
+    "SCALE_IN, 3, HOOKS, 1",
+    "REBOOT, 3, NOTICES, 2",
+    "WARM_POOL, 3, HOOKS, 1",
+    "ZONE_LOST, 3, NOTICES, 2",
+    "ALL_KILLED, 3, NOTICES, 3",
+    "ALL_STOPPED, 3, NOTICES, 3",
+    "UNTAGGED, 3, NOTICES, 9"
+  })
+  void survivesWhatAnAutoScalingGroupDoes(
+      String story, int size, String support, int seeds) {
+    LongStream.rangeClosed(1, seeds)
+        .parallel()
+        .mapToObj(
+            seed ->
+                new GroupPlan(
+                    seed, GroupStory.valueOf(story), size, 0, GroupPlan.Support.valueOf(support), true, true, true, false, 300))
+        .forEach(plan -> new GroupSimulation(plan, Variant.REAL).run());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "CALLS_STOPPED_GONE, LEFT_BEHIND, 4",

@@ -7,6 +7,12 @@ import sh.crit.e2d.api.service.Order;
 
 /** A cluster looks lost to some nodes, and is not. */
 record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
+  private static final List<MachineGroup.Answers> USELESS =
+      List.of(
+          MachineGroup.Answers.WITH_NOBODY,
+          MachineGroup.Answers.NOT_AT_ALL,
+          MachineGroup.Answers.LATE);
+
   MisleadingStories(GroupSimulation run) {
     this(run, run.plan(), run.group());
   }
@@ -72,12 +78,15 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
     run.awaitWhole(120);
   }
 
-  /** The platform lists nobody, while one voter and the spares may be cut off from the others. */
+  /**
+   * The platform lists nobody, fails or lags, while one voter and the spares may be cut off from
+   * the others.
+   */
   void untag() {
     run.addSpares(2);
     run.expectService();
     List<GroupMachine> voters = run.voters();
-    group.answer(MachineGroup.Answers.WITH_NOBODY);
+    group.answer(USELESS.get(Math.floorMod(plan.seed(), USELESS.size())));
     switch (run.between(0, 2)) {
       case 0 -> run.cutOff(voters.subList(plan.size() == 1 ? 0 : 1, plan.size()));
       case 1 -> voters.get(0).machine().crashAppliance();
