@@ -59,6 +59,7 @@ class ExitDiagnosisTest {
     "CLUSTER_MISMATCH, discovery failed, error validating peerURLs: member count is unequal",
     "CORRUPT, discovery failed, a1 found data inconsistency with peers",
     "CORRUPT, discovery failed, proto: illegal wireType 7",
+    "CORRUPT, discovery failed, proto:\u00a0cannot parse invalid wire-format data",
     "CORRUPT, failed to open WAL, wal: crc mismatch",
     "CORRUPT, failed to recover v3 backend from snapshot, failed to find database snapshot file",
     "CORRUPT, failed to open database, invalid database",
