@@ -123,7 +123,8 @@ public final class TestEtcd {
   private static String readUntilServing(BufferedReader lines) throws IOException {
     Deque<String> last = new ArrayDeque<>();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      if (line.contains("ready to serve client requests")) {
+      // etcd 3.4 logs only the second of these lines.
+      if (line.contains("ready to serve client requests") || line.contains("serving client traffic")) {
         return "";
       }
       last.add(line);
