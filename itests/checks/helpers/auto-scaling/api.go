@@ -2,39 +2,29 @@ package main
 
 import (
 	"fmt"
-	"log"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 )
 
-// A fault is a way in which Amazon's API is useless.
-type fault struct {
-	name              string
-	silent, throttles bool
-	view              map[string]status // replaces the truth, unless it is nil
-}
-
-// An api answers the nodes for EC2 and Auto Scaling. It writes the states of the group into the answers of moto.
+// An api answers the nodes for EC2 and Auto Scaling. It writes the states and zones of the group into the answers of moto.
 type api struct {
 	group  *group
 	rights []string
-	log    *log.Logger
-	fault  atomic.Pointer[fault]
-	calls  atomic.Int64
 }
 
 func newAPI(g *group) *api {
-	a := &api{group: g, log: log.New(openLog("api"), "", log.Ltime|log.LUTC)}
+	if *byTags {
+		return &api{g, []string{"ec2:DescribeInstances"}}
+	}
+	a := &api{group: g}
 	for _, row := range inManual(`(?m)^\| ((?:\W*(?:ec2|autoscaling):\w+)+)\W* \| (.*) \|$`) {
 		if len(g.hooks) > 0 || !strings.Contains(row[2], "hooks") {
 			a.rights = append(a.rights, regexp.MustCompile(`\w+:\w+`).FindAllString(row[1], -1)...)
 		}
 	}
-	a.fault.Store(&fault{})
 	return a
 }
 
@@ -44,35 +34,21 @@ func (a *api) handle(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "this is no signed form", http.StatusBadRequest)
 		return
 	}
-	a.calls.Add(1)
-	f, query := a.fault.Load(), r.Form.Encode()
-	if f.silent {
-		<-r.Context().Done()
-		return
-	}
-	got := a.answer(scope[3], r.Form, f)
-	a.log.Println(r.RemoteAddr, got.code, query)
+	got := a.answer(scope[3], r.Form)
 	w.Header().Set("Content-Type", "text/xml")
 	w.WriteHeader(got.code)
 	fmt.Fprint(w, got.body)
 }
 
-func (a *api) answer(service string, form url.Values, f *fault) answer {
-	action, view := form.Get("Action"), f.view
-	if view == nil {
-		view = a.group.snapshot()
-	}
+func (a *api) answer(service string, form url.Values) answer {
+	action, view := form.Get("Action"), a.group.snapshot()
 	// The module's policy has seen the call before.
 	allowed := module != nil || slices.Contains(a.rights, service+":"+action)
 	switch {
-	case service == "ec2" && f.throttles:
-		return ec2Error(503, "RequestLimitExceeded", "Request limit exceeded.")
 	case service == "ec2" && !allowed:
 		return ec2Error(403, "UnauthorizedOperation", "You are not authorized to perform this operation.")
 	case service == "ec2":
 		return a.describeInstances(form, view)
-	case f.throttles:
-		return groupError(400, "Throttling", "Rate exceeded")
 	case !allowed:
 		return groupError(403, "AccessDenied", "User is not authorized to perform: autoscaling:"+action)
 	case strings.HasPrefix(action, "Describe"):
@@ -94,7 +70,7 @@ func groupError(status int, code, message string) answer {
 
 var stateCodes = map[string]string{"pending": "0", "running": "16", "shutting-down": "32", "terminated": "48", "stopping": "64", "stopped": "80"}
 
-func (a *api) describeInstances(form url.Values, view map[string]status) answer {
+func (a *api) describeInstances(form url.Values, view map[string]instance) answer {
 	var states []string
 	for key := range form {
 		value := form.Get(key)
@@ -111,6 +87,7 @@ func (a *api) describeInstances(form url.Values, view map[string]status) answer 
 		root.at("reservationSet").keep(func(reservation *element) bool {
 			item := reservation.at("instancesSet", "item")
 			s, known := view[item.at("instanceId").Text]
+			item.at("placement", "availabilityZone").Text = s.zone
 			item.at("instanceState", "name").Text = s.state
 			item.at("instanceState", "code").Text = stateCodes[s.state]
 			if s.state == "terminated" {
@@ -121,17 +98,15 @@ func (a *api) describeInstances(form url.Values, view map[string]status) answer 
 	})
 }
 
-func (a *api) describeGroup(form url.Values, view map[string]status) answer {
+func (a *api) describeGroup(form url.Values, view map[string]instance) answer {
 	attached := func(member *element) bool {
 		s, known := view[member.at("InstanceId").Text]
-		member.at("LifecycleState").Text = s.lifecycle
+		member.at("LifecycleState").Text, member.at("AvailabilityZone").Text = s.lifecycle, s.zone
 		return known && s.lifecycle != "Terminated"
 	}
 	return edit(a.group.moto.describe("autoscaling", form), func(root *element) {
 		root.at("DescribeAutoScalingInstancesResult", "AutoScalingInstances").keep(attached)
-		root.at("DescribeAutoScalingGroupsResult", "AutoScalingGroups", "member", "Instances").keep(func(member *element) bool {
-			return attached(member) && !strings.HasPrefix(member.at("LifecycleState").Text, "Warmed:")
-		})
+		root.at("DescribeAutoScalingGroupsResult", "AutoScalingGroups", "member", "Instances").keep(attached)
 	})
 }
 

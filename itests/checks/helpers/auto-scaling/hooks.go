@@ -39,34 +39,34 @@ func (g *group) readHooks() {
 	require(len(g.hooks) == 2, "the group does not have a hook for launches and one for terminations")
 }
 
-func (g *group) runHook(i *instance, transition, lifecycle, target string) {
+func (g *group) runHook(id, transition, lifecycle, target string) {
 	h, exists := g.hooks[transition]
 	if !exists {
 		return
 	}
-	expiry := time.AfterFunc(h.timeout, func() { require(false, "the hook %s of %s has timed out", h.name, i) })
+	expiry := time.AfterFunc(h.timeout, func() { require(false, "the hook %s of %s has timed out", h.name, id) })
 	defer expiry.Stop()
 	w := &wait{h, expiry, make(chan struct{})}
-	g.update(i, func(s *status) { s.wait = w })
-	g.enter(i, "running", lifecycle, target)
+	g.update(id, func(i *instance) { i.wait = w })
+	g.enter(id, "running", lifecycle, target)
 	<-w.completed
-	g.enter(i, "running", strings.Replace(lifecycle, "Wait", "Proceed", 1), target)
+	g.enter(id, "running", strings.Replace(lifecycle, "Wait", "Proceed", 1), target)
 }
 
 // act takes a heartbeat or a completion, and tells whether such a lifecycle action was active.
 func (g *group) act(form url.Values) bool {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	s := g.statuses[form.Get("InstanceId")]
-	if s.wait == nil || s.wait.name != form.Get("LifecycleHookName") || form.Get("AutoScalingGroupName") != groupName {
+	i := g.instances[form.Get("InstanceId")]
+	if i.wait == nil || i.wait.name != form.Get("LifecycleHookName") || form.Get("AutoScalingGroupName") != groupName {
 		return false
 	}
-	s.wait.expiry.Reset(s.wait.timeout)
+	i.wait.expiry.Reset(i.wait.timeout)
 	if form.Get("Action") == "CompleteLifecycleAction" {
-		require(form.Get("LifecycleActionResult") == "CONTINUE", "%s does not let the group continue: %v", s.instance, form)
-		close(s.wait.completed)
-		s.wait = nil
-		g.statuses[s.id] = s
+		require(form.Get("LifecycleActionResult") == "CONTINUE", "%s does not let the group continue: %v", i.address, form)
+		close(i.wait.completed)
+		i.wait = nil
+		g.instances[i.id] = i
 	}
 	return true
 }

@@ -1,55 +1,58 @@
-// Command auto-scaling plays one case of itests/checks/auto-scaling or itests/checks/aws-module, or lists the cases.
-// With -outage, it measures the events in its arguments for itests/benchmarks/outage.
+// Command auto-scaling plays AWS for the machines of itests/lib/auto-scaling.sh: EC2, Auto Scaling with its lifecycle, the metadata
+// of each instance, and IAM. It ends when a node does what AWS would not accept.
 package main
 
 import (
 	"flag"
 	"fmt"
+	"net"
+	"net/http"
 	"os"
-	"os/exec"
 	"regexp"
 	"time"
 )
 
 var (
-	chosen    = flag.String("case", "", "the case to play")
-	directory = flag.String("dir", "", "the directory for logs and disks")
-	manual    = flag.String("manual", "", "the page of the manual")
-	appliance = flag.String("appliance", "", "the unpacked appliance")
-	earlier   = flag.String("earlier", "", "the unpacked appliance of an earlier release")
-	applied   = flag.String("module", "", "the directory in which itests/checks/aws-module has applied the module")
-	megabytes = flag.Int("megabytes", 1000, "the size of a large database")
+	host     = flag.String("host", "", "the address at which the machines reach this program")
+	manual   = flag.String("manual", "", "the page of the manual with the hooks and the rights")
+	hasHooks = flag.Bool("hooks", false, "add the hooks of the manual")
+	byTags   = flag.Bool("tags", false, "grant only the right that aws/tags needs")
+	applied  = flag.String("module", "", "the directory in which itests/checks/aws-module has applied the module")
 )
 
-// patience limits the waits for which no time is promised.
-const patience = 4 * time.Minute
+const (
+	motoAddress = "127.0.0.1:5000"
+	region      = "us-east-1"
+	credential  = "only-a-test"
+)
 
 func main() {
 	flag.Parse()
-	if *outage != "" {
-		measureOutages(flag.Args())
-		return
+	g := &group{moto: newMoto(), hooks: map[string]hook{}, instances: map[string]instance{}}
+	if *hasHooks {
+		g.putHooks()
 	}
-	for _, c := range cases {
-		switch *chosen {
-		case "":
-			if c.setup.isPlayable() {
-				fmt.Printf("%-24s %s\n", c.name, c.summary)
-			}
-		case c.name:
-			began := time.Now()
-			t := begin(c.setup)
-			c.play(t)
-			if module != nil {
-				module.policy.review()
-			}
-			say("PASSED: %s after %.0f s", c.name, time.Since(began).Seconds())
-		}
+	if *hasHooks || *applied != "" {
+		g.readHooks()
 	}
+	api := newAPI(g).handle
+	if *applied != "" {
+		module = readModule(g.moto)
+		api = module.guard(api)
+	}
+	serve(*host+":8000", api)
+	serve(*host+":8001", g.metadata)
+	serve("127.0.0.1:8002", g.control)
+	select {}
+}
+
+func serve(address string, handler http.HandlerFunc) {
+	listener := must(net.Listen("tcp", address))
+	go func() { check(http.Serve(listener, handler)) }()
 }
 
 func say(format string, values ...any) {
-	fmt.Println(time.Now().UTC().Format("15:04:05.0"), fmt.Sprintf(format, values...))
+	fmt.Println(time.Now().Format(time.TimeOnly), fmt.Sprintf(format, values...))
 }
 
 func require(holds bool, format string, values ...any) {
@@ -69,50 +72,6 @@ func check(err error) {
 func must[T any](value T, err error) T {
 	check(err)
 	return value
-}
-
-// await repeats an attempt until it succeeds. It goes on beyond the limit, to tell "late" from "never".
-func await(what string, limit time.Duration, attempt func() error) {
-	began := time.Now()
-	for err := attempt(); err != nil; err = attempt() {
-		require(time.Since(began) < limit+time.Minute, "not within %v: %s: %v", limit, what, err)
-		time.Sleep(500 * time.Millisecond)
-	}
-	took := time.Since(began)
-	require(took <= limit, "%s only after %.1f s, and not within %v", what, took.Seconds(), limit)
-	say("* %s after %.1f s", what, took.Seconds())
-}
-
-func unless(holds bool, format string, values ...any) error {
-	if holds {
-		return nil
-	}
-	return fmt.Errorf(format, values...)
-}
-
-// during repeats an assertion.
-func during(period time.Duration, assert func()) {
-	for end := time.Now().Add(period); time.Now().Before(end); time.Sleep(2 * time.Second) {
-		assert()
-	}
-}
-
-func bash(script string, arguments ...string) *exec.Cmd {
-	return exec.Command("bash", append([]string{"-ec", script, "bash"}, arguments...)...)
-}
-
-func shell(script string, arguments ...string) {
-	output, err := bash(script, arguments...).CombinedOutput()
-	require(err == nil, "%s %v: %v: %s", script, arguments, err, output)
-}
-
-func openLog(name string) *os.File {
-	return must(os.OpenFile(name+".log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600))
-}
-
-// printed returns the first block of the manual in that language.
-func printed(language string) string {
-	return inManual("(?s)```" + language + "\n(.*?)```")[0][1]
 }
 
 // inManual returns all matches in the manual, with their groups.

@@ -12,7 +12,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"regexp"
 	"strings"
 )
 
@@ -20,7 +19,6 @@ import (
 var module *rendering
 
 type rendering struct {
-	configuration  string
 	bucket, folder string
 	groupARN       string
 	policy         *rolePolicy
@@ -28,12 +26,10 @@ type rendering struct {
 
 func readModule(m *moto) *rendering {
 	var outputs struct {
-		Endpoint  struct{ Value string }
 		BackupURL struct{ Value string } `json:"backup_url"`
 		RoleName  struct{ Value string } `json:"role_name"`
 	}
 	check(json.Unmarshal(must(os.ReadFile(*applied+"/outputs.json")), &outputs))
-	endpoint = outputs.Endpoint.Value
 	store := must(url.Parse(outputs.BackupURL.Value))
 
 	group := m.change("autoscaling", "DescribeAutoScalingGroups", "AutoScalingGroupNames.member.1", groupName).
@@ -42,19 +38,16 @@ func readModule(m *moto) *rendering {
 		"LaunchTemplateVersion.1", group.at("LaunchTemplate", "Version").Text).at("launchTemplateVersionSet", "item", "launchTemplateData")
 	userData := must(base64.StdEncoding.DecodeString(template.at("userData").Text))
 	check(os.WriteFile(*applied+"/user-data", userData, 0o700))
-	configuration := regexp.MustCompile(`(?s)e2d.yaml <<'END'\n(.*?\n)END\n`).FindSubmatch(userData)
-	require(configuration != nil, "the user data writes no e2d.yaml:\n%s", userData)
 
 	document := m.change("iam", "GetRolePolicy", "RoleName", outputs.RoleName.Value, "PolicyName", "e2d").at("GetRolePolicyResult", "PolicyDocument")
-	return &rendering{string(configuration[1]), store.Host, strings.Split(store.Path, "/")[1], group.at("AutoScalingGroupARN").Text,
+	return &rendering{store.Host, strings.Split(store.Path, "/")[1], group.at("AutoScalingGroupARN").Text,
 		newPolicy(must(url.PathUnescape(document.Text)))}
 }
 
-// guard is the only way from the machines to AWS. It records each call, and fails if the policy does not allow it.
+// guard is the only way from the machines to AWS. It fails if the policy does not allow a call.
 func (m *rendering) guard(group http.HandlerFunc) http.HandlerFunc {
-	calls := log.New(openLog("calls"), "", log.Ltime|log.LUTC)
 	toMoto := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: motoAddress})
-	toMoto.ErrorLog = calls
+	toMoto.ErrorLog = log.New(io.Discard, "", 0) // Nodes cancel requests when they stop.
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
 		if err != nil {
@@ -68,7 +61,6 @@ func (m *rendering) guard(group http.HandlerFunc) http.HandlerFunc {
 			return
 		}
 		for _, c := range m.callsOf(scope[3], r, body) {
-			calls.Println(r.RemoteAddr, c.action, c.resource)
 			require(m.policy.admit(c), "the module's policy does not allow %s on %s (%s %s)", c.action, c.resource, r.Method, r.URL)
 		}
 		if scope[3] == "ec2" || scope[3] == "autoscaling" {
@@ -98,12 +90,4 @@ func (m *rendering) callsOf(service string, r *http.Request, body []byte) []call
 		c.resource = form.Get("TopicArn")
 	}
 	return []call{c}
-}
-
-func (m *rendering) hasBackup() bool {
-	request := must(http.NewRequest(http.MethodGet, "http://"+motoAddress+"/"+m.bucket+"?list-type=2&prefix="+m.folder+"/", nil))
-	request.Header.Set("Authorization", authorization("s3"))
-	response := must(http.DefaultClient.Do(request))
-	defer response.Body.Close()
-	return regexp.MustCompile(`\.history/2[^<]*\.json<`).Match(must(io.ReadAll(response.Body)))
 }

@@ -17,18 +17,15 @@ type answer struct {
 
 // moto holds the group, its hooks and its instances. It is slow, so its answers are kept until the next change.
 type moto struct {
-	subnets map[rune]string
+	subnet  string
 	mutex   sync.Mutex
 	answers map[string]answer
 }
 
 func newMoto() *moto {
-	m := &moto{subnets: map[rune]string{}, answers: map[string]answer{}}
+	m := &moto{answers: map[string]answer{}}
 	vpc := m.change("ec2", "CreateVpc", "CidrBlock", "10.0.0.0/16").at("vpc", "vpcId").Text
-	for _, zone := range "abc" {
-		m.subnets[zone] = m.change("ec2", "CreateSubnet", "VpcId", vpc, "CidrBlock", addressIn(zone, 0)+"/28",
-			"AvailabilityZone", region+string(zone)).at("subnet", "subnetId").Text
-	}
+	m.subnet = m.change("ec2", "CreateSubnet", "VpcId", vpc, "CidrBlock", "10.0.0.0/24").at("subnet", "subnetId").Text
 	if *applied != "" {
 		// The instances that moto has launched for the module are only records, and the player's take their place.
 		m.change("autoscaling", "UpdateAutoScalingGroup", "AutoScalingGroupName", groupName, "MinSize", "0", "MaxSize", "33", "DesiredCapacity", "0")
@@ -36,13 +33,13 @@ func newMoto() *moto {
 	}
 	m.change("autoscaling", "CreateLaunchConfiguration", "LaunchConfigurationName", groupName, "ImageId", "ami-1", "InstanceType", "m5.large")
 	m.change("autoscaling", "CreateAutoScalingGroup", "AutoScalingGroupName", groupName, "LaunchConfigurationName", groupName,
-		"MinSize", "0", "MaxSize", "33", "DesiredCapacity", "0", "VPCZoneIdentifier", m.subnets['a']+","+m.subnets['b']+","+m.subnets['c'])
+		"MinSize", "0", "MaxSize", "33", "DesiredCapacity", "0", "VPCZoneIdentifier", m.subnet)
 	return m
 }
 
-func (m *moto) runInstance(zone rune, address string) string {
+func (m *moto) runInstance(address string) string {
 	id := m.change("ec2", "RunInstances", "ImageId", "ami-1", "InstanceType", "m5.large", "MinCount", "1", "MaxCount", "1",
-		"SubnetId", m.subnets[zone], "PrivateIpAddress", address, "TagSpecification.1.ResourceType", "instance",
+		"SubnetId", m.subnet, "PrivateIpAddress", address, "TagSpecification.1.ResourceType", "instance",
 		"TagSpecification.1.Tag.1.Key", "etcd", "TagSpecification.1.Tag.1.Value", "prod").at("instancesSet", "item", "instanceId").Text
 	m.change("autoscaling", "AttachInstances", "AutoScalingGroupName", groupName, "InstanceIds.member.1", id)
 	return id

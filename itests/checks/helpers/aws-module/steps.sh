@@ -2,28 +2,45 @@
 # The steps of itests/checks/aws-module. They run in its namespaces and in its directory.
 
 module=$top/distribution/src/terraform/aws
+
+explain() {
+  local log
+  for log in "$work"/{tofu,appliance*}.log; do echo "== $log" && grep -v e2d-etcd-log "$log" | tail -n 30; done
+}
+
 # prepare_account links e2d to the sources.
-page=e2d/docs/start/aws.md
+block() { top=$work/e2d nth_block start/aws.md "$1" "$2"; } # language, number
 
-explain() { [ ! -s "${work:-}/tofu.log" ] || tail -n 40 "$work/tofu.log"; }
+quietly() { "$@" >tofu.log 2>&1 </dev/null; } # command
 
-printed() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/p" "$page" | awk -v n="$2" '/^```./ {block++} !/^```/ && block == n'; } # language, number
-
-logged() { "$@" >tofu.log 2>&1 </dev/null; } # command
-
-start_moto() {
-  ip link set lo up
-  # The player expects it at this address, which nothing else in these namespaces has.
+# Lets aws and OpenTofu reach moto as the owner of the account.
+use_account() {
   export AWS_ENDPOINT_URL=http://127.0.0.1:5000 AWS_ACCESS_KEY_ID=only-a-test AWS_SECRET_ACCESS_KEY=only-a-test AWS_REGION=us-east-1 \
-    AWS_DEFAULT_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true AWS_PAGER='' CHECKPOINT_DISABLE=1 TF_CLI_ARGS=-no-color TF_INPUT=0
+    AWS_DEFAULT_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true
+}
+
+prepare_tools() {
+  mkdir bin
+  ln -s "$TOFU" bin/tofu
+  ln -s "$home/bin/e2d" bin/
+  ln -s "$DEB" .
+  # Debian 12's aws does not know AWS_ENDPOINT_URL yet, and needs a slash after the address of the metadata.
+  # alerts.command inherits neither variable, so the addresses of the player are written here.
+  install /dev/stdin bin/aws <<END
+#!/bin/sh
+export AWS_EC2_METADATA_SERVICE_ENDPOINT=http://$hub:8001/
+exec /usr/bin/aws --endpoint-url "\${AWS_ENDPOINT_URL:-http://$hub:8000}" "\$@"
+END
+  PATH=$work/bin:$PATH
+  use_account
+  export AWS_PAGER='' CHECKPOINT_DISABLE=1 TF_CLI_ARGS=-no-color TF_INPUT=0
   # The provider puts the account before the host of S3 Control.
   export AWS_ENDPOINT_URL_S3_CONTROL=http://localhost:5000
   echo "127.0.0.1 localhost 123456789012.localhost $HOSTNAME" >hosts
   mount --bind hosts /etc/hosts
   jq -n '[["amd64", "x86_64", "1"], ["arm64", "arm64", "2"]] | map({ami_id: "ami-\(.[2])", name: "debian-13-\(.[0])-20260101-1",
     architecture: .[1], owner_id: "136693071363", public: true, root_device_type: "ebs", root_device_name: "/dev/xvda"})' >images.json
-  MOTO_AMIS_PATH=images.json moto/bin/python "$helpers/aws-module/serve-moto.py" >moto.log 2>&1 &
-  await 'moto listens' bash -c ': </dev/tcp/127.0.0.1/5000'
+  start_moto env MOTO_AMIS_PATH=images.json "$moto/python" "$helpers/serve-moto.py"
 }
 
 make_package() { # name, more lines for its control file
@@ -57,9 +74,9 @@ prepare_account() { # directory of the sources
   a=$(subnet "$vpc" a 10.0.11.0/24) b=$(subnet "$vpc" b 10.0.12.0/24) c=$(subnet "$vpc" c 10.0.13.0/24)
   prepare_agent
   ln -s "$1" e2d
-  printed sh 1 | bash -eo pipefail >/dev/null || fail 'the first commands of the manual'
+  block sh 1 | bash -eo pipefail >/dev/null || fail 'the first commands of the manual'
   package=$(echo e2d_*.deb)
-  printed hcl 1 | sed "s/vpc-…/$vpc/; s/subnet-a…/$a/; s/subnet-b…/$b/; s/subnet-c…/$c/; s,e2d/distribution/target/.*deb,$package,
+  block hcl 1 | sed "s/vpc-…/$vpc/; s/subnet-a…/$a/; s/subnet-b…/$b/; s/subnet-c…/$c/; s,e2d/distribution/target/.*deb,$package,
     s/eu-central-1/$AWS_REGION/" >main.tf
   bucket=$(sed -n 's/^ *bucket *= "\(.*\)"/\1/p' main.tf)
   echo 'output "all" { value = module.etcd }' >all.tf
@@ -74,16 +91,15 @@ prepare_account() { # directory of the sources
 
 check_sources() {
   say 'format and validity'
-  logged tofu fmt -check -diff "$module" main.tf || fail 'the module or the example is not formatted'
-  logged tofu init || fail 'tofu init'
-  if ! logged tofu validate || grep -q Warning tofu.log; then fail 'tofu validate'; fi
+  quietly tofu fmt -check -diff "$module" main.tf || fail 'the module or the example is not formatted'
+  if ! quietly tofu validate || grep -q Warning tofu.log; then fail 'tofu validate'; fi
 }
 
 # Plans the example with other arguments, and leaves the plan in the file "plan".
 plan_with() { # arguments of the module
   printf 'module "etcd" {\n%s\n}\n' "$1" >main_override.tf
   local status=0
-  logged tofu plan -out=plan || status=$?
+  quietly tofu plan -out=plan || status=$?
   rm main_override.tf
   return "$status"
 }
@@ -126,8 +142,8 @@ check_bad_input() {
 
 apply() {
   say 'apply'
-  printed sh 2 >commands
-  logged bash -e commands || fail 'the commands of the manual that apply the module'
+  block sh 2 >commands
+  quietly bash -e commands || fail 'the commands of the manual that apply the module'
   grep '^Apply complete' tofu.log
   tofu output -json all | jq 'map_values({value: .})' >outputs.json
 }
@@ -163,7 +179,7 @@ check_alerts() {
   local rule
   local -x topic
   topic=$(jq -r .alerts_topic_arn.value outputs.json)
-  # The player reads this queue.
+  # has_alert reads this queue.
   aws sns subscribe --topic-arn "$topic" --protocol sqs --notification-endpoint "$(queue alerts)" --attributes RawMessageDelivery=true >/dev/null
   holds 'EventBridge and CloudWatch may publish' '.Attributes.Policy | fromjson | [.Statement[] | select(.Resource == env.topic) |
     .Principal.Service] | sort == ["cloudwatch.amazonaws.com", "events.amazonaws.com"]' sns get-topic-attributes --topic-arn "$topic"
@@ -187,7 +203,7 @@ check_alerts() {
 apply_with() { # arguments of the module
   plan_with "$1" || fail 'tofu plan'
   list_changes
-  logged tofu apply plan || fail 'tofu apply'
+  quietly tofu apply plan || fail 'tofu apply'
   grep '^Apply complete' tofu.log
 }
 
@@ -197,13 +213,13 @@ list_changes() {
 }
 
 check_earlier_module() {
-  prepare_account earlier
+  prepare_account "$EARLIER/source"
   apply
   say "this module over the last release's state, with the same inputs"
   ln -sfn "$top" e2d
   # OpenTofu has recorded where the link led.
   rm -r .terraform/modules
-  logged tofu init || fail 'tofu init'
+  quietly tofu init || fail 'tofu init'
   apply_with ''
   ! grep delete changes || fail 'these resources are replaced or deleted'
   check_resources
@@ -219,9 +235,9 @@ check_rollback() {
   cmp previous.deb "$package" || fail 'the bucket has not kept the previous package'
   # Debian 12's aws is older than MaxHealthyPercentage, so it gets the API's description from moto's botocore.
   mkdir models
-  cp -R "$(moto/bin/python -c 'import botocore; print(botocore.BOTOCORE_ROOT)')/data/autoscaling" models/
+  cp -R "$("$moto/python" -c 'import botocore; print(botocore.BOTOCORE_ROOT)')/data/autoscaling" models/
   find models -type f ! -name service-2.json -delete
-  printed sh 3 | AWS_DATA_PATH=$PWD/models bash -e >/dev/null || fail "the manual's command for an instance refresh"
+  block sh 3 | AWS_DATA_PATH=$PWD/models bash -e >/dev/null || fail "the manual's command for an instance refresh"
   jq -se 'length == 3 and all(.Preferences | .MinHealthyPercentage == 100 and .MaxHealthyPercentage == 100 and .InstanceWarmup == 300 and
     (.SkipMatching | not))' refreshes >/dev/null || fail "these are not three refreshes that launch first: $(cat refreshes)"
   echo "The bucket has the previous package, and the manual's refresh has the preferences of the module."
@@ -250,19 +266,19 @@ check_upgrade() {
   echo 'It replaces only the package, and gives the group a new version of the launch template.'
 }
 
-check_secrecy() {
+check_secrecy() { # files
   local lines
   lines=$(grep -v '^-----' pki/ca.key | grep '.\{32\}')
   # The state has the user data in Base64, and the player has decoded what moto got.
-  ! grep -lF -e "$lines" -e 'PRIVATE KEY-----' user-data terraform.tfstate* plan.json || fail "these files have the authority's key"
-  say 'the key is in neither the user data nor the state'
+  ! grep -lF -e "$lines" -e 'PRIVATE KEY-----' "$@" || fail "these files have the authority's key"
+  say "the authority's key is not in $*"
 }
 
 check_destroy() {
   say 'destroy'
   versions() { aws s3api list-object-versions --bucket "$bucket" --prefix backups/ --query 'Versions[].[Key,VersionId]' --output text | sort; }
   versions >before
-  ! logged tofu destroy || fail 'the bucket is gone'
+  ! quietly tofu destroy || fail 'the bucket is gone'
   if ! grep -q BucketNotEmpty tofu.log || [ "$(grep -c '^Error' tofu.log)" != 1 ]; then fail 'tofu destroy fails for another reason'; fi
   [ "$(tofu state list | grep -v '\.data\.')" = module.etcd.aws_s3_bucket.this ] || fail "more than the bucket is left: $(tofu state list)"
   versions | cmp before - || fail 'tofu destroy has changed the backups'
