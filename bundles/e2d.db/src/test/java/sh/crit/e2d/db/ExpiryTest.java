@@ -1,5 +1,7 @@
 package sh.crit.e2d.db;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,6 +21,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 /** Rows that are deleted when their time has passed. */
 @ExtendWith(SharedEtcd.class)
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class ExpiryTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

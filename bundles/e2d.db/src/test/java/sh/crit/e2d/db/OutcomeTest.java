@@ -1,5 +1,7 @@
 package sh.crit.e2d.db;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,6 +31,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 /** Writes whose answers are lost are applied once, or reported. */
 @ExtendWith(SharedEtcd.class)
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class OutcomeTest {
   record Counter(@Id String name, long value) {}
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.db;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -42,6 +44,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A cluster is restored from a backup while programs use it. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RestoreTest {
   private static final TableOptions OPTIONS =
       TableOptions.none().withSecrets(Secret.of("a secret that survives the loss of a cluster"));

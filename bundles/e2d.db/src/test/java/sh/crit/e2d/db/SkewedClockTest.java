@@ -1,5 +1,7 @@
 package sh.crit.e2d.db;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +22,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 /** Clients whose clocks differ share a table with {@link Expires}. */
 @ExtendWith(SharedEtcd.class)
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class SkewedClockTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration DAY = Duration.ofDays(1);

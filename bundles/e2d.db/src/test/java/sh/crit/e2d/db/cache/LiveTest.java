@@ -1,5 +1,7 @@
 package sh.crit.e2d.db.cache;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,6 +27,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 @ExtendWith(SharedEtcd.class)
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class LiveTest {
   private static final Setting DEFAULT = new Setting("a", 1);
 

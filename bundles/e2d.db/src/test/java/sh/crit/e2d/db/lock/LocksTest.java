@@ -1,5 +1,7 @@
 package sh.crit.e2d.db.lock;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -35,6 +37,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 /** Locks and elections of several clients. */
 @ExtendWith(SharedEtcd.class)
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class LocksTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -28,6 +30,7 @@ import sh.crit.e2d.testkit.net.FreePorts;
 
 /** An etcd with users and roles is managed like any other. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class AuthenticationTest {
   private static final Duration TIME = Duration.ofSeconds(20);
   private static final String ROOT = "--user=root:secret";

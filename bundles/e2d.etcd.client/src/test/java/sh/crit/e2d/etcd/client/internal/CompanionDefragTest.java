@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -49,6 +51,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A companion's defragmentation and its lock, with the real client and real etcds. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class CompanionDefragTest {
   private static final Duration TIME = Duration.ofSeconds(30);
   private static final int QUOTA = 4 << 20;
@@ -63,6 +66,9 @@ class CompanionDefragTest {
   private void start(int size, long quota) {
     for (int i = 0; i < size; i++) {
       etcds.add(new RealEtcd("m" + i, dir, "http").with("--quota-backend-bytes=" + quota));
+    }
+    if (size > 1) {
+      etcds.forEach(etcd -> etcd.with(RealEtcd.STEADY));
     }
     String all = String.join(",", etcds.stream().map(RealEtcd::founder).toList());
     etcds.forEach(etcd -> etcd.start("new", all));

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,6 +37,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class EtcdClientTest {
   private static final Duration TIME = Duration.ofSeconds(15);
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,6 +35,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
 
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class EtcdClientTlsTest {
   private static final Duration TIME = Duration.ofSeconds(10);
 

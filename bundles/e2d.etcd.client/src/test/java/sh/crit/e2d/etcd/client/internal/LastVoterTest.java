@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +24,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** The last remaining member serves again after a power failure at any time. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class LastVoterTest {
   private static final Duration TIME = Duration.ofSeconds(15);
   private static final Duration PATIENCE = Duration.ofMinutes(2);

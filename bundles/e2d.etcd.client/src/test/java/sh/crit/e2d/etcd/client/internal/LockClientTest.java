@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -30,6 +32,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Locks in a real etcd. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class LockClientTest {
   private static final Duration TIME = Duration.ofSeconds(20);
   private static final Duration LIFE = Duration.ofMinutes(2);

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.data.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -32,6 +34,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
  * an etcd that continues alone from its data.
  */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class KeptTailTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.data.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,6 +32,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Reads the list of members from the data of real members of one cluster. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RealClusterTest {
   @TempDir Path dir;
   private final List<RealEtcd> cluster = new ArrayList<>();

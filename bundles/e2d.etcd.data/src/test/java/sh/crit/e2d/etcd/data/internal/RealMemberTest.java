@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.data.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,6 +31,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Compares what is read from the data of a real single member with what etcd reports. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RealMemberTest {
   @TempDir Path dir;
 

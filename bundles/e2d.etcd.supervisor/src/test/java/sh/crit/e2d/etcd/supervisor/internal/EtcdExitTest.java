@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,6 +27,7 @@ import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Makes a real etcd end for every reason that leads to a decision. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class EtcdExitTest {
   @TempDir Path dir;
   private final List<TestNode> nodes = new ArrayList<>();

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -34,6 +36,7 @@ import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
 import sh.crit.e2d.spi.etcd.EtcdProcess;
 
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class EtcdSupervisorTest {
   @TempDir Path dir;
   private TestNode node;

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -41,6 +43,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Starts as the only member, on a log whose last entry is not recorded as committed. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RecoverTest {
   private static final String DROPPED = "discarding uncommitted WAL entries";
   private static final String REPAIRED = "\"repaired\"";

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,6 +38,7 @@ import sh.crit.e2d.testkit.net.TestPki;
 
 /** A real etcd gets flags that it does not take. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RefusedFlagsTest {
   private static final String GOOD = "--max-txn-ops=200";
 

@@ -60,7 +60,8 @@ final class LiveEtcd implements AutoCloseable {
                 "--advertise-client-urls=" + url,
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer)
+                "--initial-cluster=default=" + peer,
+                "--unsafe-no-fsync")
             .redirectErrorStream(true)
             .redirectOutput(dir.resolve("etcd.log").toFile());
     builder.environment().keySet().removeIf(key -> key.startsWith("ETCD"));
@@ -161,7 +162,7 @@ final class LiveEtcd implements AutoCloseable {
     kv().compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  /** Kills it, like a power failure would. */
+  /** Kills it, as a crash would. */
   void kill() {
     channel.shutdownNow();
     process.destroyForcibly();

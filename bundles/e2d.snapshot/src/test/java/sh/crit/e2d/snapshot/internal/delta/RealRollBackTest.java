@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces the data of a real etcd by an earlier copy. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RealRollBackTest {
   @TempDir Path dir;
   private DeltaBench bench;

@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -41,6 +43,7 @@ import sh.crit.e2d.spi.storage.Store;
 
 /** The recorded changes stay one chain without gaps, whatever happens. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class RecorderTest {
   @TempDir Path dir;
   private DeltaBench bench;

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -198,6 +199,8 @@ final class RemainsBench implements AutoCloseable {
   }
 
   private final class RealTime implements Timing {
+  private final AtomicLong skippedNanos = new AtomicLong();
+
     @Override
     public Instant instant() {
       return Instant.now();
@@ -205,8 +208,14 @@ final class RemainsBench implements AutoCloseable {
 
     @Override
     public Duration elapsed() {
-      return Duration.ofNanos(System.nanoTime());
-    }
+      return Duration.ofNanos(System.nanoTime() + skippedNanos.get());
+  }
+
+  /** Skips the wait for a previous owner of the store, which cannot answer here. */
+  @Override
+  public void pause(Duration time) {
+    skippedNanos.addAndGet(time.toNanos());
+  }
 
     @Override
     public void after(Duration delay, Runnable task) {

@@ -1,5 +1,7 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -47,6 +49,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /** Real members lose their quorum or are stopped, and a restore brings back what they had. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 @Seats(2)
 class RemainsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);

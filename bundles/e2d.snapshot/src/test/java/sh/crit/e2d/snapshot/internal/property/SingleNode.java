@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.property;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.awaitility.Awaitility.await;
 
 import java.lang.reflect.InvocationHandler;
@@ -60,6 +61,7 @@ final class SingleNode implements Timing, AutoCloseable {
   private final EtcdRestorer tool;
   private final JumpingClock clock;
   private final ScheduledExecutorService threads = Loop.scheduler("backup", 8);
+  private final AtomicLong skippedNanos = new AtomicLong();
 
   /** The objects that the store's listings lack for now. */
   volatile Set<String> unlisted = Set.of();
@@ -205,7 +207,13 @@ final class SingleNode implements Timing, AutoCloseable {
 
   @Override
   public Duration elapsed() {
-    return Duration.ofNanos(System.nanoTime());
+    return Duration.ofNanos(System.nanoTime() + skippedNanos.get());
+  }
+
+  /** Skips the wait for a previous owner of the store, which cannot answer here. */
+  @Override
+  public void pause(Duration time) {
+    skippedNanos.addAndGet(time.toNanos());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.service;
 
+import sh.crit.e2d.snapshot.internal.faults.MemoryDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,7 +34,7 @@ import sh.crit.e2d.spi.snapshot.Backups;
 /** Making a backup fails at each of its calls in turn. */
 @Tag("long")
 class FaultTest {
-  @TempDir Path dir;
+  @TempDir(factory = MemoryDir.class) Path dir;
 
   /**
    * After any failure, existing objects are unchanged, listed backups are complete, the newest one

@@ -1,5 +1,7 @@
 package sh.crit.e2d.etcd.client.internal.changes;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,6 +38,7 @@ import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Watches a real etcd, and replays its changes in another. */
 @Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class ChangesTest {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
 
