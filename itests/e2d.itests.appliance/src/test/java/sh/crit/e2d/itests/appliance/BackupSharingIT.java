@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
-import com.google.gson.JsonParser;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -51,8 +50,8 @@ class BackupSharingIT {
     try (Node node = Node.of(dir.resolve("node"), new Loopback(HOST, ports), settings)) {
       node.run();
       node.awaitServing(1);
-      Commands.Result made = await().until(() -> node.ask("snapshot"), said -> said.exit() == 0);
-      String backup = JsonParser.parseString(made.out()).getAsJsonObject().get("id").getAsString();
+      Commands.Result made = node.awaitSuccess("snapshot");
+      String backup = made.json().get("id").getAsString();
 
       String piece = "{\"backup\":\"" + backup + "\",\"offset\":0}";
       HostPort own = new HostPort(HOST, FreePorts.next(HOST));

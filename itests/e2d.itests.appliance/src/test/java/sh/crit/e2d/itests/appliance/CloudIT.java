@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,7 +158,7 @@ class CloudIT {
 
   /** Whom a node finds when it asks now. */
   private static Set<String> peers(Node node) {
-    JsonObject found = JsonParser.parseString(node.ask("discover").orFail()).getAsJsonObject();
+    JsonObject found = node.ask("discover").json();
     Set<String> peers = new TreeSet<>();
     found.getAsJsonArray("peers").forEach(peer -> peers.add(peer.getAsString()));
     return peers;

@@ -53,8 +53,7 @@ class CloudPluginsIT {
 
   /** The names of the loaded plugins for clouds. */
   private List<String> loaded() {
-    Commands.Result listed =
-        await("the list of plugins").until(() -> node.ask("plugins"), said -> said.exit() == 0);
+    Commands.Result listed = node.awaitSuccess("plugins");
     return JsonParser.parseString(listed.out()).getAsJsonArray().asList().stream()
         .map(each -> each.getAsJsonObject().get("name").getAsString())
         .filter(name -> name.startsWith("e2d.cloud."))
@@ -70,8 +69,7 @@ class CloudPluginsIT {
             .formatted(dir.resolve("ca.crt"), dir.resolve("ca.key"), url),
         environment);
     Content.fill(node);
-    String made =
-        await("a backup").until(() -> node.ask("snapshot"), said -> said.exit() == 0).out();
+    String made = node.awaitSuccess("snapshot").out();
     JsonObject backup = JsonParser.parseString(made).getAsJsonObject();
     assertTrue(backup.get("url").getAsString().startsWith(url), made);
     assertNotEquals("none", backup.get("encryption").getAsString());

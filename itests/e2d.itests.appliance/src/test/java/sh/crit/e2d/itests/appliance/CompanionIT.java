@@ -10,9 +10,11 @@ import static sh.crit.e2d.itests.harness.Waits.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,10 +28,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.history.History;
+import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
@@ -64,31 +70,43 @@ class CompanionIT {
     third.awaitStatus("to know the recorder", status -> recorder(status).equals("c1"));
 
     RealEtcd survivor = members.get(1);
-    Counter client =
-        new Counter(List.of(Distribution.etcd("etcdctl"), "--endpoints", survivor.clientUrl));
-    try (client) {
-      client.assertCounts();
+    survivor.etcdctl("put", "kept", "by the backup");
+    URI url = URI.create(survivor.clientUrl);
+    try (EtcdConnection connection = new EtcdConnection(url.getHost(), url.getPort());
+        Load client =
+            new Load(
+                new History(),
+                List.of(connection),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(5))) {
+      client.awaitWrite();
       first.close();
       members.get(0).kill();
       third.awaitStatus("to know the next one", status -> recorder(status).matches("c2|c3"));
-      client.assertCounts();
+      client.awaitWrite();
     }
     long revision = survivor.status().revision();
     awaitStored(revision);
     survivor.etcdctl("compact", "--physical", Long.toString(revision));
 
-    JsonObject history = json(second.ask("history", "--all", "--from", "1").orFail());
+    JsonObject history = second.ask("history", "--all", "--from", "1").json();
     assertEquals("[]", history.get("gaps").toString());
     assertEquals(
         revision - 1, history.get("created").getAsLong() + history.get("changed").getAsLong());
     assertEquals(
         1, JsonParser.parseString(second.ask("snapshot", "list").orFail()).getAsJsonArray().size());
     assertTrue(second.status().orElseThrow().toString().contains("not answering: m1"));
-    assertEquals(client.key(), survivor.etcdctl("get", "", "--prefix", "--keys-only").strip());
+    assertEquals(
+        List.of("kept"),
+        survivor
+            .etcdctl("get", "", "--prefix", "--keys-only")
+            .lines()
+            .filter(key -> !key.isEmpty() && !key.startsWith(Access.PREFIX))
+            .toList());
 
     // The third has no data directory, and loses its member.
-    survivor.delete(client.key());
-    await().until(() -> third.ask("undelete", client.key()).exit() == 0);
+    survivor.delete("kept");
+    third.awaitSuccess("undelete", "kept");
     assertTrue(third.ask("usage").orFail().contains("this answer is from backup"));
     members.get(0).start("existing", all).awaitServing();
     members.get(2).kill();
@@ -97,8 +115,9 @@ class CompanionIT {
         status ->
             status.get("state").getAsString().equals("running")
                 && !status.get("clientUrl").getAsString().equals(members.get(2).clientUrl));
-    confirm(third, "undelete", client.key());
-    client.assertKept(survivor.etcdctl("get", client.key(), "--print-value-only").strip());
+    third.awaitSuccess("undelete", "kept");
+    third.confirm("undelete", "kept").orFail();
+    assertEquals("by the backup", survivor.etcdctl("get", "kept", "--print-value-only").strip());
   }
 
   @Test
@@ -113,8 +132,8 @@ class CompanionIT {
     node.awaitFirstBackup();
     assertTrue(node.ask("restart").err().contains("somebody else runs"));
     assertTrue(node.ask("defrag").orFail().contains("only one voter"));
-    await().until(() -> node.ask("usage").exit() == 0);
-    confirm(node, "undelete", "--prefix", "/app/", "--file", before.toString());
+    node.awaitSuccess("usage");
+    node.confirm("undelete", "--prefix", "/app/", "--file", before.toString()).orFail();
     String lease = etcd.etcdctl("lease", "grant", "8").split(" ", -1)[1];
     etcd.etcdctl("put", "/lock", "held", "--lease", lease);
     long good = etcd.status().revision();
@@ -133,8 +152,8 @@ class CompanionIT {
     node.stop().orFail();
     assertTrue(etcd.isAlive());
     Path file = dir.resolve("export.db");
-    assertEquals(10, json(export(dir.resolve("before.db")).orFail()).get("revision").getAsLong());
-    JsonObject exported = json(export(file, "--at", second.toString()).orFail());
+    assertEquals(10, export(dir.resolve("before.db")).json().get("revision").getAsLong());
+    JsonObject exported = export(file, "--at", second.toString()).json();
     assertEquals(good, exported.get("revision").getAsLong());
     assertFalse(Instant.parse(exported.get("time").getAsString()).isAfter(second));
     assertRefused("already exists", export(file, "--at", "7"));
@@ -223,7 +242,7 @@ class CompanionIT {
     assertFalse(Files.exists(file));
 
     String state = refusal.err().replaceFirst("(?s).* again with (\\S+) .*", "$1");
-    JsonObject exported = json(export(file, "--key", key, state).orFail());
+    JsonObject exported = export(file, "--key", key, state).json();
     assertEquals(cluster, exported.get("clusterId").getAsString());
     assertEquals("c", exported.get("node").getAsString());
     String notes = exported.get("notes").toString();
@@ -270,21 +289,12 @@ class CompanionIT {
       Files.copy(later, zip);
     }
     JsonObject diff =
-        json(
-            e2d(
-                    "diff",
-                    "--prefix",
-                    "/a",
-                    "--file",
-                    earlier.toString(),
-                    "--to-file",
-                    zipped.toString())
-                .orFail());
+        e2d("diff", "--prefix", "/a", "--file", earlier.toString(), "--to-file", zipped.toString())
+            .json();
     assertEquals(
         List.of(2, 0, 0),
         Stream.of("created", "changed", "deleted").map(kind -> diff.get(kind).getAsInt()).toList());
-    JsonObject usage =
-        json(e2d("usage", "/app/", "--file", etcds.get(0).dataDir.toString()).orFail());
+    JsonObject usage = e2d("usage", "/app/", "--file", etcds.get(0).dataDir.toString()).json();
     assertEquals(3, usage.getAsJsonObject("total").get("keys").getAsInt());
     byte[] whole = Files.readAllBytes(later);
     Path cut = Files.write(dir.resolve("cut.db"), Arrays.copyOf(whole, 3 * 4096));
@@ -423,15 +433,6 @@ class CompanionIT {
             });
   }
 
-  private static void confirm(Node node, String... order) {
-    String plan =
-        json(await().until(() -> node.ask(order), answer -> answer.exit() == 0).out())
-            .get("planId")
-            .getAsString();
-    node.ask(Stream.concat(Stream.of(order), Stream.of("--confirm", plan)).toArray(String[]::new))
-        .orFail();
-  }
-
   private Commands.Result export(Path file, String... more) {
     Stream<String> line =
         Stream.of(
@@ -444,9 +445,5 @@ class CompanionIT {
         Stream.of(Stream.of(Distribution.bin("e2d")), Stream.of(words), Stream.of("-o", "json"))
             .flatMap(each -> each)
             .toList());
-  }
-
-  private static JsonObject json(String text) {
-    return JsonParser.parseString(text).getAsJsonObject();
   }
 }

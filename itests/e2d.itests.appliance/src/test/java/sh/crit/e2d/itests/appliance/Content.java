@@ -60,10 +60,7 @@ final class Content {
 
   /** Returns every key except the volatile ones, with value, versions and revisions. */
   static String of(Node node) {
-    JsonArray kvs =
-        JsonParser.parseString(node.etcdctl("get", "--prefix", "", "-w", "json").orFail())
-            .getAsJsonObject()
-            .getAsJsonArray("kvs");
+    JsonArray kvs = node.etcdctl("get", "--prefix", "", "-w", "json").json().getAsJsonArray("kvs");
     String ours = Base64.getEncoder().encodeToString("/_e2d/".getBytes(StandardCharsets.UTF_8));
     StringBuilder all = new StringBuilder();
     for (JsonElement kv : kvs) {
@@ -86,8 +83,8 @@ final class Content {
   }
 
   static long revision(Node node) {
-    return JsonParser.parseString(node.etcdctl("get", "kept", "-w", "json").orFail())
-        .getAsJsonObject()
+    return node.etcdctl("get", "kept", "-w", "json")
+        .json()
         .getAsJsonObject("header")
         .get("revision")
         .getAsLong();

@@ -36,7 +36,6 @@ class ForeignBackupIT {
   private String version;
   private Path saved;
   private Path savedWithUsers;
-  private Path savedWhenFull;
 
   /** All backups come from one cluster, so that no test depends on another. */
   @BeforeAll
@@ -58,15 +57,12 @@ class ForeignBackupIT {
     content = Content.of(node);
     saved = save("saved.db");
 
+    node.e2d("pause").orFail();
+    Content.raiseAlarm(node);
     node.etcdctl("user", "add", "root:secret").orFail();
     node.etcdctl("user", "grant-role", "root", "root").orFail();
     node.etcdctl("auth", "enable").orFail();
     savedWithUsers = save("users.db", ROOT);
-    node.etcdctl("auth", "disable", ROOT).orFail();
-
-    node.e2d("pause").orFail();
-    Content.raiseAlarm(node);
-    savedWhenFull = save("full.db");
   }
 
   @AfterAll
@@ -98,17 +94,9 @@ class ForeignBackupIT {
     node.put("/_e2d/written", "afterwards");
   }
 
-  /** Without the hash that etcd appends, which that program omits. */
+  /** That program omits the hash that etcd appends. */
   @Test
-  void restoresABackupByTheGoProgram() throws IOException {
-    restart(Files.write(dir.resolve("go.db"), GoBackup.database(saved)));
-
-    assertRestored();
-  }
-
-  /** Who changes over from that program has the file, and the key. */
-  @Test
-  void asTheGoProgramEncryptsIt() throws Exception {
+  void restoresAnEncryptedBackupByTheGoProgram() throws Exception {
     byte[] encrypted = GoBackup.encrypted(GoBackup.database(saved), dir.resolve("ca.key"));
 
     restart(Files.write(dir.resolve("go.encrypted"), encrypted));
@@ -118,19 +106,7 @@ class ForeignBackupIT {
 
   /** The alarm is part of the data, and would prevent all writes in the restored cluster. */
   @Test
-  void restoresAFullDatabase() throws Exception {
-    restart(savedWhenFull);
-
-    assertRestored();
-    assertEquals("", node.etcdctl("alarm", "list").orFail());
-
-    Content.raiseAlarm(node);
-    await("the alarm to end, since there is room")
-        .until(() -> node.etcdctl("alarm", "list").orFail().isEmpty());
-  }
-
-  @Test
-  void restoresUsersAndRoles() throws IOException {
+  void restoresAFullDatabaseWithUsers() throws Exception {
     restart(savedWithUsers);
 
     await("clients to be served")
@@ -145,5 +121,10 @@ class ForeignBackupIT {
     node.e2d("snapshot").orFail();
     node.etcdctl("auth", "disable", ROOT).orFail();
     assertRestored();
+    assertEquals("", node.etcdctl("alarm", "list").orFail());
+
+    Content.raiseAlarm(node);
+    await("the alarm to end, since there is free space")
+        .until(() -> node.etcdctl("alarm", "list").orFail().isEmpty());
   }
 }

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.appliance;
 
+import static sh.crit.e2d.itests.harness.EtcdConnection.timed;
+
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -11,28 +13,23 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Node;
 
 /** A client of one member as programs have it, without retries. */
@@ -40,40 +37,28 @@ final class GrpcClient implements AutoCloseable {
 
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final ManagedChannel channel;
+  private static final Duration DEADLINE = Duration.ofSeconds(20);
 
-  /**
-   * Connects when it is used.
-   *
-   * @param pki the files of {@code certs init}; empty without TLS
-   */
-  GrpcClient(Node node, Optional<Path> pki) throws IOException, GeneralSecurityException {
-    this(URI.create(node.clientUrl()), pki);
+  private final EtcdConnection connection;
+
+  GrpcClient(Node node, Access access) {
+    connection = node.connect(access);
   }
 
-  GrpcClient(URI url, Optional<Path> pki) throws IOException, GeneralSecurityException {
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(url.getHost(), url.getPort())
-            .directExecutor()
-            .disableRetry()
-            .maxInboundMessageSize(Integer.MAX_VALUE);
-    if (pki.isPresent()) {
-      Path dir = pki.get();
-      builder.sslContext(
-          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
-              .trustManager(TlsClient.trust(dir.resolve("ca.crt")))
-              .keyManager(
-                  new ReloadingKeyManager(dir.resolve("client.crt"), dir.resolve("client.key")))
-              .build());
-    } else {
-      builder.usePlaintext();
-    }
-    channel = builder.build();
+  GrpcClient(URI url, Access access) {
+    connection = new EtcdConnection(url.getHost(), url.getPort(), access);
   }
 
-  private KVGrpc.KVBlockingStub kv() {
-    channel.resetConnectBackoff();
-    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
+  private <T> T kv(Function<KVGrpc.KVBlockingStub, T> call) {
+    return connection.call(c -> call.apply(timed(KVGrpc.newBlockingStub(c), DEADLINE)));
+  }
+
+  private <T> T leases(Function<LeaseGrpc.LeaseBlockingStub, T> call) {
+    return connection.call(c -> call.apply(LeaseGrpc.newBlockingStub(c)));
+  }
+
+  private Channel channel() {
+    return connection.call(channel -> channel);
   }
 
   private static ByteString bytes(String text) {
@@ -90,7 +75,7 @@ final class GrpcClient implements AutoCloseable {
 
   /** Returns the revision. */
   long put(String key, String value, long lease) {
-    return kv().put(request(key, value, lease)).getHeader().getRevision();
+    return kv(stub -> stub.put(request(key, value, lease))).getHeader().getRevision();
   }
 
   /** Returns why a put is refused; empty if it is not. */
@@ -105,8 +90,7 @@ final class GrpcClient implements AutoCloseable {
 
   /** Puts without waiting, and tells the revision if that is acknowledged. */
   void send(String key, String value, LongConsumer acknowledged) {
-    KVGrpc.newStub(channel)
-        .withDeadlineAfter(20, TimeUnit.SECONDS)
+    timed(KVGrpc.newStub(channel()), DEADLINE)
         .put(
             request(key, value, 0),
             observer(
@@ -114,36 +98,38 @@ final class GrpcClient implements AutoCloseable {
   }
 
   void deleteAll(String prefix) {
-    var unused =
-        kv().deleteRange(
-                DeleteRangeRequest.newBuilder()
-                    .setKey(bytes(prefix))
-                    .setRangeEnd(bytes(prefix + "~"))
-                    .build());
+    DeleteRangeRequest request =
+        DeleteRangeRequest.newBuilder()
+            .setKey(bytes(prefix))
+            .setRangeEnd(bytes(prefix + "~"))
+            .build();
+    kv(stub -> stub.deleteRange(request));
   }
 
   long grant(long seconds) {
-    return LeaseGrpc.newBlockingStub(channel)
-        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build())
+    return leases(stub -> stub.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()))
         .getID();
   }
 
   /** The seconds that a lease was granted for; 0 if there is none. */
   long granted(long lease) {
-    return LeaseGrpc.newBlockingStub(channel)
-        .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
+    return leases(
+            stub -> stub.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()))
         .getGrantedTTL();
   }
 
   void revoke(long lease) {
-    var unused =
-        LeaseGrpc.newBlockingStub(channel)
-            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    leases(stub -> stub.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
+  }
+
+  StatusResponse status() {
+    return connection.status(DEADLINE);
   }
 
   /** All keys, with the revision of the list. */
   RangeResponse list() {
-    return kv().range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build());
+    return connection.range(
+        RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build(), DEADLINE);
   }
 
   /** The users' keys with value, version and lease. */
@@ -168,7 +154,7 @@ final class GrpcClient implements AutoCloseable {
             .setKey(bytes(prefix))
             .setRangeEnd(bytes(prefix + "~"))
             .setStartRevision(from);
-    WatchGrpc.newStub(channel)
+    WatchGrpc.newStub(channel())
         .watch(observer(each))
         .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
   }
@@ -190,6 +176,6 @@ final class GrpcClient implements AutoCloseable {
 
   @Override
   public void close() {
-    channel.shutdownNow();
+    connection.close();
   }
 }

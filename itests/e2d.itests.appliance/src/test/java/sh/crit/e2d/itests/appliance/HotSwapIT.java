@@ -8,16 +8,23 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.History;
+import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.room.Seats;
 
 /** Updates and restores bundles of a cluster of three while clients write to all nodes. */
@@ -63,7 +70,7 @@ class HotSwapIT {
   }
 
   @Test
-  void noClientNoticesAnUpdate(TestReporter reporter) throws Exception {
+  void noClientNoticesAnUpdate() throws Exception {
     Path backup = Files.createDirectory(dir.resolve("backup")).resolve("etcd.snapshot");
     cluster = new ThreeNodes(dir, backupsTo(backup)).apart(dir);
     cluster.form();
@@ -71,34 +78,27 @@ class HotSwapIT {
     List<Etcd> before = Etcd.all(cluster);
     List<String> members = memberIds();
 
-    int updates = 0;
-    int configurations = 0;
-    List<String> failures;
-    long sent;
-    try (Writers writers = new Writers(cluster.all())) {
+    History history = new History();
+    List<EtcdConnection> connections = cluster.connect(Access.OPEN);
+    Load clients = new Load(history, connections, Duration.ofMillis(200), Waits.PATIENCE);
+
+    try (clients) {
       for (int round = 0; round < BUNDLES.size(); round++) {
-        updates += update(made, round);
-        writers.awaitAnswers();
-        assertEquals(List.of(), writers.failures(), "by the end of round " + round);
+        update(made, round);
+        clients.awaitWrite();
+        assertEquals(Set.of(), clients.failures(), "by the end of round " + round);
       }
-      updates += backAtOnce();
+      backAtOnce();
       assertBackupsContinue(backup);
-      configurations += reconfigured("second");
-      configurations += reconfigured("third");
-      writers.awaitAnswers();
-      sent = writers.sent();
-      failures = writers.failures();
+      reconfigure("second");
+      reconfigure("third");
+      clients.awaitWrite();
     }
 
-    List<Etcd> after = Etcd.all(cluster);
-    long restarts = before.stream().filter(etcd -> !after.contains(etcd)).count();
-    String figures =
-        "hot swap: %d updates of bundles and ways back, %d changes of configuration, %d requests sent, %d failed, %d etcds restarted"
-            .formatted(updates, configurations, sent, failures.size(), restarts);
-    reporter.publishEntry("figures", figures);
-    System.out.println(figures);
-    assertEquals(List.of(), failures);
-    assertEquals(0, restarts);
+    assertEquals(Set.of(), clients.failures());
+    Audit.of(history, connections);
+    assertEquals(List.of(), history.violations());
+    assertEquals(before, Etcd.all(cluster), "no etcd has restarted");
     cluster.assertWhole();
     assertEquals(members, memberIds());
     for (Node node : cluster.all()) {
@@ -115,15 +115,14 @@ class HotSwapIT {
   /**
    * A change in Config Admin reaches the bundle that makes backups and the one that stores them.
    */
-  private int reconfigured(String place) throws IOException {
+  private void reconfigure(String place) throws IOException {
     Path backup = Files.createDirectory(dir.resolve(place)).resolve("etcd.snapshot");
     cluster.configure(backupsTo(backup));
     await("a backup where the configuration now says").until(() -> Files.exists(backup));
-    return cluster.all().size();
   }
 
   /** Each node gets another bundle, so that after all rounds each has had every one alone. */
-  private int update(Path made, int round) throws IOException {
+  private void update(Path made, int round) throws IOException {
     for (int i = 0; i < cluster.all().size(); i++) {
       String bundle = BUNDLES.get((round + i) % BUNDLES.size());
       Path jar = made.resolve(bundle + ".jar");
@@ -139,7 +138,6 @@ class HotSwapIT {
       assertEquals(PluginJar.shippedVersion(bundle), plugin.get("replaces").getAsString());
     }
     awaitAllPresent();
-    return cluster.all().size();
   }
 
   private void awaitAllPresent() {
@@ -151,7 +149,7 @@ class HotSwapIT {
   }
 
   /** The whole appliance is what it was, on all nodes at the same time. */
-  private int backAtOnce() throws IOException {
+  private void backAtOnce() throws IOException {
     for (Node node : cluster.all()) {
       for (String bundle : BUNDLES) {
         Files.delete(Plugins.directory(node).resolve(bundle + ".jar"));
@@ -163,7 +161,6 @@ class HotSwapIT {
       }
     }
     awaitAllPresent();
-    return cluster.all().size() * BUNDLES.size();
   }
 
   private List<String> memberIds() {

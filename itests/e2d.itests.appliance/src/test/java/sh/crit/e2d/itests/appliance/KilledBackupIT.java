@@ -159,11 +159,7 @@ class KilledBackupIT {
             () -> {
               Commands.Result drilled = node.ask("snapshot", "drill");
               return drilled.exit() == 0
-                  && JsonParser.parseString(drilled.out())
-                          .getAsJsonObject()
-                          .get("revision")
-                          .getAsLong()
-                      == Content.revision(node);
+                  && drilled.json().get("revision").getAsLong() == Content.revision(node);
             });
   }
 

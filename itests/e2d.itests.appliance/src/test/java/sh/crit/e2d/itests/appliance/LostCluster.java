@@ -61,9 +61,7 @@ final class LostCluster implements AutoCloseable {
         .until(
             () -> {
               Commands.Result said = nodes.leader().ask("snapshot");
-              return said.exit() == 0
-                  ? JsonParser.parseString(said.out()).getAsJsonObject()
-                  : new JsonObject();
+              return said.exit() == 0 ? said.json() : new JsonObject();
             },
             made -> made.has("url") && made.get("url").getAsString().contains(place));
   }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -149,12 +148,8 @@ class LostDiskIT {
         .until(
             () -> {
               Commands.Result said = node.ask("snapshot");
-              return said.exit() == 0 ? parsed(said) : new JsonObject();
+              return said.exit() == 0 ? said.json() : new JsonObject();
             },
             made -> made.has("url") && made.get("url").getAsString().startsWith(url));
-  }
-
-  private static JsonObject parsed(Commands.Result said) {
-    return JsonParser.parseString(said.orFail()).getAsJsonObject();
   }
 }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -54,6 +53,7 @@ class LostMembersIT {
     // A member that loses power right after its promotion starts as a learner, which cannot lead.
     nodes.forEach(node -> node.put("first", "after the promotion"));
     nodes.forEach(node -> node.put("second", "so that the first is known to be decided"));
+    String version = survivor.reports("etcdVersion");
     others().forEach(Node::powerOff);
     for (Node other : others()) {
       Files.move(other.dataDir(), givenUp(other));
@@ -66,7 +66,8 @@ class LostMembersIT {
 
     assertNotEquals("running", state(waiting));
     cluster.assertWhole();
-    await().until(() -> survivor.ask("health").exit() == 0);
+    others().forEach(node -> assertEquals(version, node.reports("etcdVersion"), "not the newest"));
+    survivor.awaitSuccess("health");
   }
 
   @Test

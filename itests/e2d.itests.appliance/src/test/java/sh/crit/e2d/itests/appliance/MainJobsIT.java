@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,10 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -55,7 +54,7 @@ class MainJobsIT {
   private final Map<String, String> acknowledged = new TreeMap<>();
   private long lastRevision;
   private EtcdBinaries binaries;
-  private Path pki;
+  private Pki pki;
   private URI store;
 
   @BeforeEach
@@ -64,18 +63,8 @@ class MainJobsIT {
     assertTrue(
         Files.isExecutable(binaries.etcd()),
         "the appliance has no etcd " + MINOR + "; build it with -Pfull");
-    pki = dir.resolve("pki");
     store = Files.createDirectory(dir.resolve("store")).resolve("etcd.snapshot").toUri();
-    Commands.attempt(
-            List.of(
-                Distribution.bin("e2d"),
-                "certs",
-                "init",
-                "--dir",
-                pki.toString(),
-                "--hosts",
-                HOSTS.get(0)))
-        .orFail();
+    pki = Pki.create(dir.resolve("pki"), "--hosts", HOSTS.get(0));
   }
 
   @AfterEach
@@ -122,7 +111,7 @@ class MainJobsIT {
           companion: {endpoints: [%1$s], caCert: %2$s/ca.crt, cert: %2$s/client.crt, key: %2$s/client.key}
           snapshot: {file: "%3$s"}
           """
-              .formatted(etcd.clientUrl, pki, store));
+              .formatted(etcd.clientUrl, pki.dir(), store));
       companion.run();
       companion.awaitFirstBackup();
       assertVersion(etcd.clientUrl);
@@ -152,9 +141,9 @@ class MainJobsIT {
 
   private RealEtcd plainEtcd(String name) {
     return new RealEtcd(binaries, name, dir.resolve(name), "https")
-        .with("--cert-file=" + pki.resolve("server.crt"))
-        .with("--key-file=" + pki.resolve("server.key"))
-        .with("--trusted-ca-file=" + pki.resolve("ca.crt"))
+        .with("--cert-file=" + pki.file("server.crt"))
+        .with("--key-file=" + pki.file("server.key"))
+        .with("--trusted-ca-file=" + pki.file("ca.crt"))
         .with("--client-cert-auth");
   }
 
@@ -187,7 +176,7 @@ class MainJobsIT {
                   ports.peer(),
                   ports.gossip(),
                   peers,
-                  pki,
+                  pki.dir(),
                   store));
     }
   }
@@ -208,12 +197,8 @@ class MainJobsIT {
   }
 
   private boolean leads(Node node) {
-    JsonObject status = etcdStatus(url(node));
-    return status.has("leader")
-        && status
-            .get("leader")
-            .getAsString()
-            .equals(status.getAsJsonObject("header").get("member_id").getAsString());
+    StatusResponse status = etcdStatus(url(node));
+    return status.getLeader() == status.getHeader().getMemberId();
   }
 
   /** Waits until exactly these nodes are the healthy voters of one cluster, and returns its ID. */
@@ -245,31 +230,15 @@ class MainJobsIT {
   }
 
   private void assertVersion(String url) {
-    String version = etcdStatus(url).get("version").getAsString();
+    String version = etcdStatus(url).getVersion();
     assertTrue(version.startsWith(MINOR + "."), url + " runs etcd " + version);
   }
 
   /** Asks etcd itself, instead of believing its node. */
-  private JsonObject etcdStatus(String url) {
-    String said =
-        Commands.attempt(
-                List.of(
-                    Distribution.etcd("etcdctl"),
-                    "--endpoints=" + url,
-                    "--dial-timeout=1m",
-                    "--command-timeout=1m",
-                    "--cacert=" + pki.resolve("ca.crt"),
-                    "--cert=" + pki.resolve("client.crt"),
-                    "--key=" + pki.resolve("client.key"),
-                    "endpoint",
-                    "status",
-                    "--write-out=json"))
-            .orFail();
-    return JsonParser.parseString(said)
-        .getAsJsonArray()
-        .get(0)
-        .getAsJsonObject()
-        .getAsJsonObject("Status");
+  private StatusResponse etcdStatus(String url) {
+    try (GrpcClient client = new GrpcClient(URI.create(url), pki.access())) {
+      return answer("the status of " + url, client::status);
+    }
   }
 
   private void writeToEach(String value) throws Exception {
@@ -280,7 +249,7 @@ class MainJobsIT {
 
   /** Writes new keys, and repeats each until it is acknowledged. */
   private void write(String url, String value) throws Exception {
-    try (GrpcClient client = new GrpcClient(URI.create(url), Optional.of(pki))) {
+    try (GrpcClient client = new GrpcClient(URI.create(url), pki.access())) {
       for (int i = 0; i < 10; i++) {
         String key = PREFIX + acknowledged.size();
         long revision = answer("a write to " + url, () -> client.put(key, value, 0));
@@ -299,7 +268,7 @@ class MainJobsIT {
 
   private void assertHasAllWrites(String url) throws Exception {
     Map<String, String> found = new TreeMap<>();
-    try (GrpcClient client = new GrpcClient(URI.create(url), Optional.of(pki))) {
+    try (GrpcClient client = new GrpcClient(URI.create(url), pki.access())) {
       answer("the keys of " + url, client::list)
           .getKvsList()
           .forEach(each -> found.put(each.getKey().toStringUtf8(), each.getValue().toStringUtf8()));

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -68,25 +67,22 @@ class ModesIT {
 
     swapTheStoreToS3();
     assertEquals(INSTALLED, bundles().get("e2d.discovery.dns"));
+    stopAndRefreshTheBundlesOfEtcd();
     assertEquals(etcd, node.etcd().orElseThrow().pid());
   }
 
-  @Test
-  void etcdServesWhileEachOfItsBundlesIsStoppedOrRefreshed() {
-    long etcd = startNode();
+  private void stopAndRefreshTheBundlesOfEtcd() {
     for (String part : List.of(".data", "", ".client", ".proxy", ".restore", ".supervisor")) {
       String id =
           rows().stream().filter(row -> row[3].equals("e2d.etcd" + part)).toList().get(0)[0];
       shell("felix:stop " + id);
       node.put("stopped", part + "!");
-      shell("felix:start " + id);
-      shell("felix:refresh " + id);
+      shell("felix:start %1$s; felix:refresh %1$s".formatted(id));
       node.put("refreshed", part + "!");
       await("all bundles to run again")
           .until(() -> ACTIVE.equals(bundles().get("e2d.etcd.supervisor")));
       node.awaitServing(1);
     }
-    assertEquals(etcd, node.etcd().orElseThrow().pid());
   }
 
   @Test
@@ -120,7 +116,7 @@ class ModesIT {
             "AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret", "AWS_REGION", "local"));
     node.run();
     node.awaitServing(1);
-    await("the last bundle").until(() -> node.ask("usage").exit() == 0);
+    node.awaitSuccess("usage");
     return node.etcd().orElseThrow().pid();
   }
 
@@ -171,8 +167,6 @@ class ModesIT {
   }
 
   private String shell(String line) {
-    return Commands.attempt(
-            List.of(Distribution.bin("shell"), "-c", node.config().toString(), line))
-        .orFail();
+    return node.e2d("shell", line).orFail();
   }
 }

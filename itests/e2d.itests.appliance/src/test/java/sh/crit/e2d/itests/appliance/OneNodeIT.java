@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -258,7 +257,7 @@ class OneNodeIT {
 
     Commands.Result plan = node.e2d("bootstrap", "--new", "--output", "json");
     awaitLoss();
-    String id = JsonParser.parseString(plan.orFail()).getAsJsonObject().get("planId").getAsString();
+    String id = plan.json().get("planId").getAsString();
     Commands.Result wrong = node.e2d("bootstrap", "--new", "--confirm", "0" + id);
     Commands.Result done = node.e2d("bootstrap", "--new", "--confirm", id);
 

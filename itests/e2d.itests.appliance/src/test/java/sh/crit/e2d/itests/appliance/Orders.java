@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,7 @@ final class Orders {
 
   /** The plan, as JSON. */
   static JsonObject plan(Node node, String... command) {
-    return JsonParser.parseString(node.ask(command).orFail()).getAsJsonObject();
+    return node.ask(command).json();
   }
 
   /**
@@ -70,7 +69,7 @@ final class Orders {
         await("a plan with: " + words)
             .pollDelay(Duration.ZERO)
             .until(() -> node.ask(command), said -> said.exit() == 0 && said.out().contains(words));
-    return JsonParser.parseString(plan.out()).getAsJsonObject();
+    return plan.json();
   }
 
   /** Waits until the status has this role, and returns that part of it. */

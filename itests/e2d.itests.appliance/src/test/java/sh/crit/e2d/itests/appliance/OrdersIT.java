@@ -71,15 +71,11 @@ class OrdersIT {
 
   /** Shows the plan of an order, which changes nothing, then confirms it. */
   private static Commands.Result confirmed(Node node, String... order) {
-    JsonObject plan = parsed(node.ask(order));
+    JsonObject plan = node.ask(order).json();
     assertFalse(plan.get("done").getAsBoolean());
     List<String> line = new ArrayList<>(List.of(order));
     line.addAll(List.of("--confirm", plan.get("planId").getAsString()));
     return node.e2d(line.toArray(String[]::new));
-  }
-
-  private static JsonObject parsed(Commands.Result said) {
-    return JsonParser.parseString(said.orFail()).getAsJsonObject();
   }
 
   private Node follower() {
@@ -98,7 +94,8 @@ class OrdersIT {
 
   /** Returns the revision of a write. */
   private static long write(Node node, String value) {
-    return parsed(node.etcdctl("put", "written", value, "-w", "json"))
+    return node.etcdctl("put", "written", value, "-w", "json")
+        .json()
         .getAsJsonObject("header")
         .get("revision")
         .getAsLong();
@@ -144,8 +141,8 @@ class OrdersIT {
   void theLeaderLeavesAndRejoins() {
     Node node = cluster.leader();
 
-    String plan = parsed(node.ask("leave")).get("planId").getAsString();
-    assertTrue(parsed(node.ask("leave", "--confirm", plan)).get("done").getAsBoolean());
+    String plan = node.ask("leave").json().get("planId").getAsString();
+    assertTrue(node.ask("leave", "--confirm", plan).json().get("done").getAsBoolean());
 
     node.awaitStatus("to have left", s -> s.get("reason").getAsString().contains("has left"));
     await().until(() -> !Files.exists(node.files().member()));

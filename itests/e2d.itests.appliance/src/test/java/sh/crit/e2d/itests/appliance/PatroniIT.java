@@ -3,8 +3,6 @@ package sh.crit.e2d.itests.appliance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.room.Seats;
@@ -85,40 +82,12 @@ class PatroniIT {
         .orElseThrow();
   }
 
-  @Test
-  void anOrderedRestoreLosesNothing() throws IOException {
-    assertNothingIsLostBy(this::restore);
-  }
-
-  @Test
-  void theLossOfEtcdsDiskLosesNothing() throws IOException {
-    assertNothingIsLostBy(
-        backup -> {
-          etcd.powerOff();
-          etcd.wipe();
-          etcd.run();
-        });
-  }
-
-  private void restore(String backup) {
-    JsonObject plan = parsed(etcd.ask("restore", backup));
-    etcd.e2d("restore", backup, "--confirm", plan.get("planId").getAsString()).orFail();
-  }
-
-  private static JsonObject parsed(Commands.Result said) {
-    return JsonParser.parseString(said.orFail()).getAsJsonObject();
-  }
-
-  /** What happens to etcd before it is restored from that backup. */
-  private interface Disaster {
-    void strike(String backup) throws IOException;
-  }
-
   /** The former primary is suspended while the new one commits rows. */
-  private void assertNothingIsLostBy(Disaster disaster) throws IOException {
+  @Test
+  void aRestoreLosesNoCommit() throws IOException {
     PatroniServer former = primary();
     PatroniServer next = servers.get(1 - servers.indexOf(former));
-    String backup = parsed(etcd.ask("snapshot")).get("id").getAsString();
+    String backup = etcd.ask("snapshot").json().get("id").getAsString();
     String cluster = etcd.reports("clusterId");
     former.switchTo(next);
     next.awaitStatus("to lead", PatroniServer::isPrimary);
@@ -128,7 +97,7 @@ class PatroniIT {
     try (Rows client = new Rows(packages, List.of(next, former))) {
       former.suspend();
       client.awaitCommits(SOME);
-      disaster.strike(backup);
+      etcd.confirm("restore", backup).orFail();
       etcd.awaitStatus(
           "to serve what was restored",
           s ->

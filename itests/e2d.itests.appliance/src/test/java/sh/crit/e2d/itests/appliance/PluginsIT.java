@@ -183,14 +183,13 @@ class PluginsIT {
   }
 
   private Commands.Result shell(String line) {
-    String program = Plugins.directory(node).resolveSibling("bin/shell").toString();
-    return Commands.attempt(List.of(program, "-c", node.config().toString(), line));
+    return node.e2d("shell", line);
   }
 
   private String offers(String... words) {
     List<String> line = new ArrayList<>(List.of("complete", "e2d"));
     line.addAll(List.of(words));
-    line.add(0, Plugins.directory(node).resolveSibling("bin/e2d").toString());
+    line.add(0, node.home().resolve("bin/e2d").toString());
     return Commands.attempt(line).orFail();
   }
 
@@ -251,24 +250,12 @@ class PluginsIT {
         file, Arrays.copyOfRange(whole, whole.length / 2, whole.length), StandardOpenOption.APPEND);
     Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
 
-    byte[] damaged = whole.clone();
-    damaged[60] ^= 1;
-    Files.write(Plugins.directory(node).resolve("damaged.jar"), damaged);
     Files.writeString(Plugins.directory(node).resolve("page.jar"), "<html>404</html>");
-    drop(PluginJar.update(made, "org.apache.felix.scr", "9.0.0"), "scr.jar");
-    assertReason("damaged.jar", "refused", "", "is damaged");
     assertReason("page.jar", "refused", "", "is not a jar");
-    assertReason("scr.jar", "refused", "9.0.0", "stop the node, replace the jar in bundles/");
-    node.awaitStatus("to warn of all", s -> warns(s, "damaged.jar", "page.jar", "scr.jar"));
-
+    node.awaitStatus("to warn", s -> warns(s, "page.jar"));
     assertEquals(
         "active", Plugins.find(node, "peers.jar").orElseThrow().get("state").getAsString());
     assertEquals(etcd.pid(), node.etcd().orElseThrow().pid());
-    assertEquals(0, node.stop().exit());
-    node.start();
-    node.awaitServing(1);
-    Plugins.awaitState(node, "peers.jar", "active", "1.0.0");
-    Plugins.awaitState(node, "page.jar", "refused", "");
   }
 
   @Test

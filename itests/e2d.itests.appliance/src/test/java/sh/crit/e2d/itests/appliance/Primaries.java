@@ -6,33 +6,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.itests.harness.Repeater;
 
 /** Checks that two servers are never primaries at the same time. */
 final class Primaries implements AutoCloseable {
   private static final Duration BETWEEN = Duration.ofMillis(200);
 
   private final Queue<String> twoAtOnce = new ConcurrentLinkedQueue<>();
-  private final CountDownLatch ended = new CountDownLatch(1);
-  private final Thread thread;
+  private final Repeater checks;
 
   Primaries(List<PatroniServer> two) {
-    thread = new Thread(() -> watch(two.get(0), two.get(1)), "primaries");
-    thread.start();
+    checks = new Repeater(BETWEEN, () -> check(two.get(0), two.get(1)));
   }
 
-  private void watch(PatroniServer one, PatroniServer other) {
-    try {
-      while (!ended.await(BETWEEN.toMillis(), TimeUnit.MILLISECONDS)) {
-        Optional<JsonObject> before = reign(one);
-        Optional<JsonObject> between = reign(other);
-        if (before.isPresent() && between.isPresent() && sameReign(before, reign(one))) {
-          twoAtOnce.add(before.get() + " and " + between.get());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void check(PatroniServer one, PatroniServer other) {
+    Optional<JsonObject> before = reign(one);
+    Optional<JsonObject> between = reign(other);
+    if (before.isPresent() && between.isPresent() && sameReign(before, reign(one))) {
+      twoAtOnce.add(before.get() + " and " + between.get());
     }
   }
 
@@ -58,12 +49,6 @@ final class Primaries implements AutoCloseable {
 
   @Override
   public void close() {
-    ended.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    }
+    checks.close();
   }
 }

@@ -21,10 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.testkit.room.Seats;
@@ -54,7 +53,7 @@ class RecoveryBundleIT {
     Node first = found();
     etcdctl(first, "put", "early", "in the backup");
     first.awaitFirstBackup();
-    await("a backup").until(() -> first.ask("snapshot").exit() == 0);
+    first.awaitSuccess("snapshot");
     Path scheduled = awaitScheduled();
     etcdctl(first, "put", "late", "in the changes");
     etcdctl(first, "del", "early");
@@ -63,9 +62,7 @@ class RecoveryBundleIT {
     await("the changes to be stored")
         .until(() -> first.ask("snapshot", "status").out().contains("up to revision " + revision));
     Path byHand = dir.resolve("by-hand.tar.gpg");
-    JsonObject made =
-        JsonParser.parseString(first.e2d("bundle", byHand.toString(), "-o", "json").orFail())
-            .getAsJsonObject();
+    JsonObject made = first.e2d("bundle", byHand.toString(), "-o", "json").json();
     assertEquals(revision, made.get("revision").getAsLong());
     assertFalse(
         made.get("backup").getAsString().contains("-" + revision + "-"), "changes follow it");
@@ -89,10 +86,7 @@ class RecoveryBundleIT {
 
   private Node found() throws IOException {
     Path old = dir.resolve("old");
-    Commands.attempt(
-            List.of(
-                Distribution.bin("e2d"), "certs", "init", "--dir", old.resolve("pki").toString()))
-        .orFail();
+    Pki.create(old.resolve("pki"));
     for (String name : List.of("ca.crt", "client.crt", "client.key")) {
       Files.copy(old.resolve("pki").resolve(name), dir.resolve(name));
     }
@@ -162,16 +156,6 @@ class RecoveryBundleIT {
 
   /** With the certificate that the client had before the loss. */
   private String etcdctl(Node node, String... arguments) {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                Distribution.etcd("etcdctl"),
-                "--endpoints=" + node.clientUrl("https"),
-                "--command-timeout=20s",
-                "--cacert=" + dir.resolve("ca.crt"),
-                "--cert=" + dir.resolve("client.crt"),
-                "--key=" + dir.resolve("client.key")));
-    line.addAll(List.of(arguments));
-    return Commands.attempt(line).orFail();
+    return new Pki(dir).etcdctl(node, arguments).orFail();
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +47,9 @@ import sh.crit.e2d.testkit.room.Seats;
 @Seats(Seats.CLUSTER)
 class RestoreIT {
   private static final String ROOT = "--user=root:secret";
+
+  /** A node keeps the encryption of an earlier case unless it is turned off. */
+  private static final String PLAIN_CHANGES = ", deltaInterval: 200ms, encryption: false";
 
   private Path dir;
   private Path store;
@@ -109,14 +112,14 @@ class RestoreIT {
     return content.lines().filter(line -> !line.contains('"' + lock + '"')).toList();
   }
 
-  /** Each node has the backups that it made itself, and only one of them led. */
+  /** Each node has the backups that it made itself, only one of them led, and all are late. */
   @Test
   void restoresFromTheDiskOfTheFormerLeader() throws Exception {
     Path disks = dir.resolve("disks");
     for (String host : ThreeNodes.HOSTS) {
       Files.createDirectories(disks.resolve(host));
     }
-    ready(disks.toUri() + ThreeNodes.OWN_HOST + "/", "");
+    ready(disks.toUri() + ThreeNodes.OWN_HOST + "/", ", compression: true, encryption: false");
     Node node = cluster.first();
     lease(node, "lasting", 36_000);
     lease(node, "lock", 10);
@@ -125,7 +128,7 @@ class RestoreIT {
 
     awaitEndOfANewLease(node, 10);
     cluster.loseAll();
-    cluster.runAndServe();
+    runBeforeTheStoreIsThere(disks);
 
     assertEquals(withoutLock(before), withoutLock(cluster.content()));
     assertEquals("", node.get("lock"), "whoever held it has to ask for it again");
@@ -137,6 +140,20 @@ class RestoreIT {
     assertEquals("", cluster.first().get("/_e2d/volatile"), "what was volatile is gone");
     cluster.backUp();
     cluster.passed();
+  }
+
+  private void runBeforeTheStoreIsThere(Path folder) throws IOException {
+    Path away = Files.move(folder, dir.resolve("away"));
+    List<Node> nodes = cluster.nodes().all();
+    nodes.forEach(Node::run);
+    for (Node node : nodes) {
+      JsonObject status =
+          node.awaitStatus("to wait for the store", s -> waits(s).contains("the backup store"));
+      assertEquals("waiting", status.get("state").getAsString());
+      assertTrue(node.etcd().isEmpty(), "nothing is bootstrapped without the store");
+    }
+    Files.move(away, folder);
+    nodes.forEach(node -> node.awaitServing(3));
   }
 
   /**
@@ -210,30 +227,8 @@ class RestoreIT {
   private static void restoreUnlessBegun(Node node) {
     Commands.Result plan = node.ask("restore", "newest");
     if (plan.exit() == 0 && plan.out().contains("not encrypted")) {
-      node.e2d("restore", "newest", "--confirm", parsed(plan).get("planId").getAsString());
+      node.e2d("restore", "newest", "--confirm", plan.json().get("planId").getAsString());
     }
-  }
-
-  @Test
-  void withoutTheStoreNothingIsFounded() throws Exception {
-    readyWithFiles(", compression: true");
-    String before = cluster.fillAndBackUp();
-    cluster.loseAll();
-    Path away = dir.resolve("away");
-    Files.move(store, away);
-
-    cluster.nodes().all().forEach(Node::run);
-    for (Node node : cluster.nodes().all()) {
-      JsonObject status =
-          node.awaitStatus("to wait for the store", s -> waits(s).contains("the backup store"));
-      assertEquals("waiting", status.get("state").getAsString());
-      assertTrue(node.etcd().isEmpty());
-    }
-
-    Files.move(away, store);
-    cluster.nodes().all().forEach(n -> n.awaitServing(3));
-    assertEquals(before, cluster.content());
-    cluster.passed();
   }
 
   /**
@@ -242,7 +237,7 @@ class RestoreIT {
    */
   @Test
   void aRunningClusterGoesBackWhenTheOperatorSaysSo() throws Exception {
-    readyWithFiles(", deltaInterval: 200ms");
+    readyWithFiles(PLAIN_CHANGES);
     cluster.fillAndBackUp();
     String base = cluster.backups().get(0).getAsJsonObject().get("id").getAsString();
     cluster.first().put("meant", "and not of a backup");
@@ -255,7 +250,7 @@ class RestoreIT {
     cluster.first().put("mistake", "written by mistake");
     awaitPlan(node, base + "@" + Content.revision(cluster.first()));
 
-    JsonObject plan = parsed(node.e2d("restore", "--at", time, "-o", "json"));
+    JsonObject plan = node.e2d("restore", "--at", time, "-o", "json").json();
     assertFalse(plan.get("done").getAsBoolean());
     assertEquals(planId, plan.get("planId").getAsString(), "the same state by time");
     assertEquals(1, node.e2d("restore", backup, "--confirm", "0" + planId).exit());
@@ -287,7 +282,7 @@ class RestoreIT {
   /** Only the node that has the order reads the backup; the others receive it from that one. */
   @Test
   void aBackupFromBeforeTheEncryptionIsRestoredByOneOrder() throws Exception {
-    readyWithFiles(", deltaInterval: 200ms");
+    readyWithFiles(PLAIN_CHANGES);
     cluster.fillAndBackUp();
     String base = cluster.backups().get(0).getAsJsonObject().get("id").getAsString();
     Node node = cluster.nodes().all().get(1);
@@ -295,7 +290,7 @@ class RestoreIT {
     String before = cluster.content();
     String backup = base + "@" + Content.revision(node);
     awaitPlan(node, backup);
-    cluster.configure(settings.replace("200ms", "200ms, encryption: true"));
+    cluster.configure(settings.replace("encryption: false", "encryption: true"));
     for (Node each : cluster.nodes().all()) {
       await().until(() -> each.ask("restore", backup).out().contains("is not encrypted"));
     }
@@ -317,7 +312,7 @@ class RestoreIT {
   /** The backup right after that restore is the one that the next restore uses. */
   @Test
   void changesThatCannotBeAppliedAreLeftOutByOneOrder() throws Exception {
-    readyWithFiles(", deltaInterval: 200ms");
+    readyWithFiles(PLAIN_CHANGES);
     Node node = cluster.nodes().all().get(2);
     node.put("doomed-1", "stays");
     cluster.fillAndBackUp();
@@ -345,7 +340,8 @@ class RestoreIT {
     assertEquals(before, cluster.content());
     String made = cluster.backUp().get("id").getAsString();
     assertTrue(
-        parsed(node.ask("restore", "--to", dir.resolve("newest").toString()))
+        node.ask("restore", "--to", dir.resolve("newest").toString())
+            .json()
             .toString()
             .contains(made));
     cluster.passed();
@@ -378,13 +374,8 @@ class RestoreIT {
 
   /** Returns the ID of the plan to return there, after the changes up to there are stored. */
   private static String awaitPlan(Node node, String backup) {
-    Commands.Result plan =
-        await(backup).until(() -> node.ask("restore", backup), said -> said.exit() == 0);
-    return parsed(plan).get("planId").getAsString();
-  }
-
-  private static JsonObject parsed(Commands.Result said) {
-    return JsonParser.parseString(said.orFail()).getAsJsonObject();
+    Commands.Result plan = node.awaitSuccess("restore", backup);
+    return plan.json().get("planId").getAsString();
   }
 
   private static String cluster(JsonObject status) {

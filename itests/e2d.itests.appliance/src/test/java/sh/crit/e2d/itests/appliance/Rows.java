@@ -2,6 +2,7 @@ package sh.crit.e2d.itests.appliance;
 
 import static sh.crit.e2d.itests.harness.Waits.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Repeater;
 
 /** A client that commits rows one by one at the primary, and remembers the acknowledged ones. */
 final class Rows implements AutoCloseable {
@@ -17,8 +19,7 @@ final class Rows implements AutoCloseable {
   private final PatroniPackages packages;
   private final String servers;
   private final Queue<String> committed = new ConcurrentLinkedQueue<>();
-  private final Thread thread = new Thread(this::write, "rows");
-  private volatile boolean ended;
+  private final Repeater writer;
 
   /**
    * Creates it.
@@ -28,7 +29,7 @@ final class Rows implements AutoCloseable {
   Rows(PatroniPackages packages, List<PatroniServer> servers) {
     this.packages = packages;
     this.servers = address(servers) + " target_session_attrs=read-write";
-    thread.start();
+    this.writer = new Repeater(Duration.ofMillis(100), this::write);
   }
 
   private static String address(List<PatroniServer> servers) {
@@ -56,11 +57,9 @@ final class Rows implements AutoCloseable {
   }
 
   private void write() {
-    while (!ended) {
-      String row = "order " + NEXT.getAndIncrement();
-      if (sql(packages, servers, "INSERT INTO orders VALUES ('" + row + "')").exit() == 0) {
-        committed.add(row);
-      }
+    String row = "order " + NEXT.getAndIncrement();
+    if (sql(packages, servers, "INSERT INTO orders VALUES ('" + row + "')").exit() == 0) {
+      committed.add(row);
     }
   }
 
@@ -76,12 +75,6 @@ final class Rows implements AutoCloseable {
 
   @Override
   public void close() {
-    ended = true;
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted", e);
-    }
+    writer.close();
   }
 }

@@ -5,18 +5,17 @@ import static sh.crit.e2d.itests.harness.Waits.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.cloud.RealS3;
 import sh.crit.e2d.testkit.room.Seats;
@@ -32,9 +31,7 @@ class Screenshots {
   @Test
   void healthyDegradedAndRecovering() throws IOException {
     Path images = Files.createDirectories(Distribution.sources().resolve("docs/images"));
-    Path pki = dir.resolve("pki");
-    Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
-        .orFail();
+    Pki pki = Pki.create(dir.resolve("pki"));
     Files.createDirectories(dir.resolve("objects/backups"));
     try (RealS3 s3 = new RealS3(dir.resolve("objects"), dir.resolve("s3.log"));
         ThreeNodes cluster = new ThreeNodes(dir, settings(pki, s3));
@@ -52,19 +49,7 @@ class Screenshots {
       browser.driver.get(StatusPageIT.address(first, "url"));
       for (String order : List.of("move-leader", "defrag")) {
         // Writes for a minute; whether this machine is fast enough for them does not matter.
-        Commands.attempt(
-            List.of(
-                Distribution.etcd("etcdctl"),
-                "--endpoints",
-                first.clientUrl("https"),
-                "--cacert",
-                pki + "/ca.crt",
-                "--cert",
-                pki + "/client.crt",
-                "--key",
-                pki + "/client.key",
-                "check",
-                "perf"));
+        pki.etcdctl(first, "check", "perf");
         first.ask(order).orFail();
       }
       first.ask("snapshot", "drill").orFail();
@@ -96,9 +81,9 @@ class Screenshots {
   }
 
   @Test
-  void whatFillsTheDatabase() throws IOException, GeneralSecurityException {
+  void whatFillsTheDatabase() throws IOException {
     try (Node node = Node.of(dir.resolve("node"), Loopback.free(), "");
-        GrpcClient client = new GrpcClient(node, Optional.empty());
+        GrpcClient client = new GrpcClient(node, Access.OPEN);
         Chromium browser = new Chromium(dir.resolve("browser"))) {
       node.run();
       node.awaitServing(1);
@@ -121,9 +106,10 @@ class Screenshots {
     }
   }
 
-  private static String settings(Path pki, RealS3 s3) {
-    return ("caCert: %s/ca.crt%ncaKey: %s/ca.key%nsnapshot: {file: 's3://backups/etcd.snapshot', interval: 30s, deltaInterval: 2s,"
-            + " compression: zstd, s3: {endpoint: '%s', pathStyle: true}}")
-        .formatted(pki, pki, s3.endpoint());
+  private static String settings(Pki pki, RealS3 s3) {
+    return pki.settings()
+        + ("snapshot: {file: 's3://backups/etcd.snapshot', interval: 30s, deltaInterval: 2s,"
+                + " compression: zstd, s3: {endpoint: '%s', pathStyle: true}}")
+            .formatted(s3.endpoint());
   }
 }

@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +29,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
 import sh.crit.e2d.testkit.room.Seats;
@@ -56,7 +55,7 @@ class StandbyIT {
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<String> figures = new ArrayList<>();
-  private Optional<Path> pki = Optional.empty();
+  private Access access = Access.OPEN;
   private ThreeNodes east;
   private ThreeNodes west;
   private final Map<Node, GrpcClient> clients = new HashMap<>();
@@ -102,10 +101,9 @@ class StandbyIT {
     RealS3 s3 = open(new RealS3(dir.resolve("s3"), dir.resolve("s3.log")));
     String tls = "";
     if (!PLAIN) {
-      pki = Optional.of(dir.resolve("pki"));
-      Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", "" + pki.get()))
-          .orFail();
-      tls = "caCert: %s/ca.crt%ncaKey: %s/ca.key%n".formatted(pki.get(), pki.get());
+      Pki pki = Pki.create(dir.resolve("pki"));
+      access = pki.access();
+      tls = pki.settings();
     }
     String store =
         "snapshot: {file: 's3://%%s/etcd', deltaInterval: 1s, interval: 1m, encryption: %s,"
@@ -136,7 +134,7 @@ class StandbyIT {
       environment.put("E2D_JAVA_OPTS", "");
     }
     for (Node node : cluster.all()) {
-      clients.put(node, open(new GrpcClient(node, pki)));
+      clients.put(node, open(new GrpcClient(node, access)));
       node.environment(environment);
       node.run();
     }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
@@ -157,7 +158,7 @@ class StandbyTroubleIT {
     JsonObject first = Orders.awaitPlan(standby, "planId", "takeover");
     assertTrue(first.toString().contains("no write is lost"), first.toString());
 
-    try (GrpcClient client = new GrpcClient(primary, Optional.empty())) {
+    try (GrpcClient client = new GrpcClient(primary, Access.OPEN)) {
       for (int i = 1; i <= 100; i++) {
         long revision = client.put("large", "x".repeat(400_000), 0);
         if (i % 10 == 0) {

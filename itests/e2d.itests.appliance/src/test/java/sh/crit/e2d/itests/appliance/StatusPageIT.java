@@ -26,9 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.room.Seats;
@@ -66,10 +65,7 @@ class StatusPageIT {
           exchange.close();
         });
     webhook.start();
-    Path pki = dir.resolve("pki");
-    Commands.attempt(List.of(Distribution.bin("e2d"), "certs", "init", "--dir", pki.toString()))
-        .orFail();
-    cluster = new ThreeNodes(dir, "caCert: %s/ca.crt%ncaKey: %s/ca.key".formatted(pki, pki));
+    cluster = new ThreeNodes(dir, Pki.create(dir.resolve("pki")).settings());
     for (int i = 0; i < 3; i++) {
       cluster
           .all()

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
@@ -25,8 +27,10 @@ final class ThreeNodes implements AutoCloseable {
   /** A placeholder in the common configuration for the name of each node. */
   static final String OWN_HOST = "{host}";
 
+  private final Ports ports = Ports.free(HOSTS);
   private final List<Node> nodes;
   private final String peers;
+  private final List<EtcdConnection> connections = new ArrayList<>();
   private String clusterId;
 
   /** Creates the nodes; nothing runs yet. */
@@ -40,7 +44,6 @@ final class ThreeNodes implements AutoCloseable {
    * @param more further lines of the configuration of all nodes
    */
   ThreeNodes(Path dir, String more) {
-    Ports ports = Ports.free(HOSTS);
     peers = HOSTS.stream().map(h -> h + ":" + ports.gossip()).collect(joining(", "));
     nodes =
         HOSTS.stream()
@@ -63,9 +66,19 @@ final class ThreeNodes implements AutoCloseable {
 
   /** Changes the further lines of the configuration of all nodes. */
   void configure(String more) {
-    for (int i = 0; i < HOSTS.size(); i++) {
-      nodes.get(i).configure(settings(HOSTS.get(i), more));
-    }
+    nodes.forEach(node -> configure(node, more));
+  }
+
+  /** Changes the further lines of the configuration of one node. */
+  void configure(Node node, String more) {
+    node.configure(settings(node.address(), more));
+  }
+
+  /** Opens a connection to each node, which lasts as long as the cluster. */
+  List<EtcdConnection> connect(Access access) {
+    List<EtcdConnection> opened = nodes.stream().map(node -> node.connect(access)).toList();
+    connections.addAll(opened);
+    return opened;
   }
 
   /** Starts all nodes; returns when they serve. */
@@ -122,6 +135,10 @@ final class ThreeNodes implements AutoCloseable {
         node.config().resolveSibling("by-hand.log"));
   }
 
+  Ports ports() {
+    return ports;
+  }
+
   List<Node> all() {
     return nodes;
   }
@@ -168,6 +185,7 @@ final class ThreeNodes implements AutoCloseable {
 
   @Override
   public void close() {
+    connections.forEach(EtcdConnection::close);
     nodes.forEach(Node::close);
   }
 }

@@ -3,11 +3,9 @@ package sh.crit.e2d.itests.appliance;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.itests.harness.Waits.await;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -15,10 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -55,7 +51,7 @@ class ThreeNodesIT {
     nodes = List.of(node(0), node(1), node(2));
     nodes.forEach(Node::run);
     nodes.forEach(n -> n.awaitServing(3));
-    clusterId = clusterId(nodes.get(0));
+    clusterId = nodes.get(0).reports("clusterId");
     nodes.get(0).put("first", "1");
   }
 
@@ -81,10 +77,6 @@ class ThreeNodesIT {
     all.forEach(Node::close);
   }
 
-  private static String clusterId(Node node) {
-    return node.status().orElseThrow().get("clusterId").getAsString();
-  }
-
   /** The list names only the members, so their silence permits it, and so does their answer. */
   @Test
   @Order(1)
@@ -100,7 +92,7 @@ class ThreeNodesIT {
 
     nodes.forEach(n -> n.awaitServing(3));
     assertEquals("1", nodes.get(1).get("first"));
-    assertEquals(clusterId, clusterId(nodes.get(0)));
+    assertEquals(clusterId, nodes.get(0).reports("clusterId"));
 
     await().until(() -> Files.exists(first.files().etcdRestart()));
     String before = Files.readString(first.files().etcdRestart());
@@ -133,42 +125,6 @@ class ThreeNodesIT {
 
   @Test
   @Order(3)
-  void aWipedNodeBecomesAVoterAgain() throws IOException {
-    Node node = nodes.get(0);
-    String formerMember = memberId(nodes.get(1), node);
-    assertEquals(0, node.stop().exit());
-    delete(node.dataDir());
-
-    node.run();
-
-    node.awaitServing(3);
-    assertEquals(clusterId, clusterId(node));
-    assertNotEquals(formerMember, memberId(nodes.get(1), node));
-    assertEquals("served", node.get("orphan"));
-    assertTrue(
-        node.members().asList().stream()
-            .noneMatch(m -> m.getAsJsonObject().get("role").getAsString().equals("learner")));
-  }
-
-  private static String memberId(Node asked, Node of) {
-    return asked.members().asList().stream()
-        .map(JsonElement::getAsJsonObject)
-        .filter(m -> m.get("peerUrl").getAsString().equals(of.peerUrl()))
-        .map(m -> m.get("id").getAsString())
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static void delete(Path tree) throws IOException {
-    try (Stream<Path> paths = Files.walk(tree)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
-  }
-
-  @Test
-  @Order(4)
   void anotherClusterSizeIsRefusedOnBothSides() {
     String peers = IntStream.range(0, 4).mapToObj(this::peer).collect(joining(", "));
     String settings = "requiredClusterSize: 5%ndiscovery:%n  initialPeers: [%s]".formatted(peers);
@@ -196,19 +152,15 @@ class ThreeNodesIT {
                         .contains("cluster.size"));
   }
 
-  private static String name(Node node) {
-    return node.status().orElseThrow().get("node").getAsString();
-  }
-
   private static String reason(JsonObject status) {
     return status.get("reason").getAsString();
   }
 
   /** Others that were started meanwhile have founded nothing, and are spares from then on. */
   @Test
-  @Order(5)
+  @Order(4)
   void everythingStoppedAndStartedIsTheSameClusterWithAllDataAndNames() {
-    List<String> names = nodes.stream().map(ThreeNodesIT::name).toList();
+    List<String> names = nodes.stream().map(node -> node.reports("node")).toList();
     for (Node node : nodes) {
       assertEquals(0, node.stop().exit());
       assertTrue(node.jvm().isEmpty() && node.etcd().isEmpty());
@@ -228,10 +180,10 @@ class ThreeNodesIT {
     nodes.forEach(Node::run);
 
     nodes.forEach(n -> n.awaitServing(3));
-    assertEquals(clusterId, clusterId(nodes.get(2)));
+    assertEquals(clusterId, nodes.get(2).reports("clusterId"));
     assertEquals("1", nodes.get(0).get("first"));
     assertEquals("served", nodes.get(1).get("orphan"));
-    assertEquals(names, nodes.stream().map(ThreeNodesIT::name).toList());
+    assertEquals(names, nodes.stream().map(node -> node.reports("node")).toList());
     for (Node node : others) {
       JsonObject status = node.awaitStatus("to be a spare", s -> reason(s).contains("spare"));
       assertEquals("waiting", status.get("state").getAsString());

@@ -3,24 +3,26 @@ package sh.crit.e2d.itests.appliance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static sh.crit.e2d.itests.harness.Waits.await;
 
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Distribution;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.history.Audit;
+import sh.crit.e2d.itests.harness.history.History;
+import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.room.Seats;
 
@@ -43,21 +45,17 @@ class VersionsIT {
       cluster.form();
       joinAnew(cluster.all().get(2));
       cluster.assertWhole();
-      List<String> etcdctl =
-          List.of(
-              Distribution.etcd("etcdctl"),
-              "--endpoints",
-              cluster.all().stream().map(Node::clientUrl).collect(Collectors.joining(",")));
-      try (Counter client = new Counter(etcdctl)) {
+      History history = new History();
+      List<EtcdConnection> members = cluster.connect(Access.OPEN);
+      try (Load clients =
+          new Load(history, members, Duration.ofMillis(500), Duration.ofSeconds(5))) {
         for (Path next : way.subList(1, way.size())) {
           changeTo(next, cluster);
-          client.assertCounts();
+          clients.awaitWrite();
         }
-        client.end();
-        client.assertKept(cluster.all().get(0).get(client.key()));
       }
-      await("equal data")
-          .until(() -> cluster.all().stream().map(Content::hash).distinct().count() == 1);
+      Audit.of(history, members);
+      assertEquals(List.of(), history.violations());
     }
   }
 
@@ -90,7 +88,7 @@ class VersionsIT {
   }
 
   /** As a learner at first: some versions forget later that a member was promoted. */
-  private static void joinAnew(Node node) throws IOException {
+  private static void joinAnew(Node node) {
     node.powerOff();
     Trees.delete(node.files().member());
     node.run();
@@ -103,9 +101,7 @@ class VersionsIT {
     nodes.sort(Comparator.comparing(leader::equals));
     String done = "";
     for (Node node : nodes) {
-      String plan = node.ask("upgrade", etcd.toString()).orFail();
-      String id = JsonParser.parseString(plan).getAsJsonObject().get("planId").getAsString();
-      done = node.e2d("upgrade", etcd.toString(), "--confirm", id).orFail();
+      done = node.confirm("upgrade", etcd.toString()).orFail();
     }
     assertTrue(done.contains("all members run etcd " + version(etcd).substring(0, 3)), done);
     cluster.assertWhole();
