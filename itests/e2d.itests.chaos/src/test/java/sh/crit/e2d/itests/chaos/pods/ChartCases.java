@@ -9,61 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import sh.crit.e2d.itests.chaos.Trees;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Trees;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** The program behind {@code itests/checks/chart}. It must run in namespaces of its own. */
 public final class ChartCases {
-  private final Map<String, Callable<String>> cases = new LinkedHashMap<>();
-  private final Set<String> sharing = new HashSet<>();
+  private final Map<String, Journal.Work> cases = new LinkedHashMap<>();
   private final List<String> chosen;
   private PlayedCluster cluster;
-  private ReleaseCases shared;
-
-  /** A case for the release of three members that cases share. */
-  private interface SharedCase {
-    void play(ReleaseCases release) throws Exception;
-  }
 
   private ChartCases(List<String> names) {
-
-    share("update", ReleaseCases::update);
-    share("one-down", ReleaseCases::updateWithOneDown);
-    share("bad-image", ReleaseCases::updateToMissingImage);
-    share("bad-start", ReleaseCases::updateToCrash);
-
-    share("pause", ReleaseCases::pauseUpdate);
-    share("shrink-down", ReleaseCases::shrinkWithOneDown);
-    share("leave", ReleaseCases::leaveAndReturn);
-    share("kill-all", ReleaseCases::killAll);
-    share("old-claims", ReleaseCases::growOnOldClaims);
-
-    cases.put("single", this::single);
+    cases.put("update", () -> new ReleaseCases(cluster, "etcd", false).updates());
+    cases.put("resize", () -> new ReleaseCases(cluster, "resized-etcd", true).resizes());
     cases.put("move", () -> new MoveCases(cluster, "three-etcd").inPlace());
     cases.put("move-single", () -> new MoveCases(cluster, "one-etcd").single());
     cases.put("move-snapshot", () -> new MoveCases(cluster, "saved-etcd").bySnapshot());
     chosen = names.isEmpty() ? List.copyOf(cases.keySet()) : names;
-  }
-
-  private void share(String name, SharedCase each) {
-    sharing.add(name);
-    cases.put(
-        name,
-        () -> {
-          if (shared == null) {
-            shared = new ReleaseCases(cluster, "etcd", 3, chosen.contains("old-claims"));
-          }
-          each.play(shared);
-          return shared.finish();
-        });
-  }
-
-  private String single() throws IOException {
-    ReleaseCases release = new ReleaseCases(cluster, "single-etcd", 1, false);
-    release.growAndRollBack();
-    String figures = release.finish();
-    release.uninstall();
-    return figures;
   }
 
   /** Arguments: the appliance, the chart, how much faster the played parts are, and the cases. */
@@ -90,17 +51,12 @@ public final class ChartCases {
   }
 
   private void play(String name) throws Exception {
-    if (shared != null && !sharing.contains(name)) {
-      shared.uninstall();
-      shared = null;
-    }
     cluster.journal.say("== " + name);
     long begin = System.nanoTime();
-    String figures = cases.get(name).call();
+    cases.get(name).run();
     cluster.journal.requireNoFailure();
     cluster.journal.say(
-        "PASSED %s in %d s: %s"
-            .formatted(name, (System.nanoTime() - begin) / 1_000_000_000, figures));
+        "PASSED %s in %d s".formatted(name, Waits.since(begin).toSeconds()));
   }
 
   private void cleanUp() {

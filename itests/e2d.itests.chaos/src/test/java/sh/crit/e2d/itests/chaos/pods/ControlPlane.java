@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** A real API server and controller manager on the bridge. They end with the namespaces. */

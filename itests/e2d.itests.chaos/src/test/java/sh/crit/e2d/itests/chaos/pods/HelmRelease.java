@@ -1,5 +1,15 @@
 package sh.crit.e2d.itests.chaos.pods;
 
+import io.grpc.Channel;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.util.Optional;
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.APPS;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.CORE;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.NAMESPACE;
@@ -15,7 +25,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.harness.Commands;
 
 /** A release of the chart. Its name contains "etcd", so its objects have the same name. */
 final class HelmRelease {
@@ -85,15 +95,33 @@ final class HelmRelease {
             .trustManager(pki.resolve("ca.crt").toFile())
             .keyManager(pki.resolve("tls.crt").toFile(), pki.resolve("pkcs8.key").toFile())
             .build();
-    return new ServiceClients(cluster, name, address -> channel(address).sslContext(tls).build());
+    Access access = new Access(Optional.of(tls), "");
+    return new ServiceClients(cluster, name, address -> connect(address, access, new Metadata()));
   }
 
-  /** Prepares a channel that notices a pod which has vanished without a word. */
-  NettyChannelBuilder channel(String address) {
-    return NettyChannelBuilder.forAddress(address, PORT)
-        .overrideAuthority(name + "." + NAMESPACE + ".svc")
-        .keepAliveTime(10, TimeUnit.SECONDS)
-        .proxyDetector(target -> null);
+  /**
+   * Like etcd's own client, the connection waits for a server, repeats what no server has got, and
+   * notices a pod that has vanished without a word.
+   */
+  EtcdConnection connect(String address, Access access, Metadata headers) {
+    return new EtcdConnection(
+        address,
+        PORT,
+        access,
+        channel ->
+            channel
+                .overrideAuthority(name + "." + NAMESPACE + ".svc")
+                .keepAliveTime(10, TimeUnit.SECONDS)
+                .enableRetry()
+                .intercept(new WaitForReady(), MetadataUtils.newAttachHeadersInterceptor(headers)));
+  }
+
+  private static final class WaitForReady implements ClientInterceptor {
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      return next.newCall(method, options.withWaitForReady());
+    }
   }
 
   /** Leaves the volumes, as Helm does. */

@@ -7,7 +7,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** Tells what happens when, and carries failures from the background to the case that waits. */
 final class Journal {

@@ -1,5 +1,7 @@
 package sh.crit.e2d.itests.chaos.pods;
 
+import sh.crit.e2d.itests.harness.EtcdConnection;
+import sh.crit.e2d.itests.harness.Access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,7 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** The ways of docs/kubernetes/bitnami.md, from plain etcds in the layout of Bitnami's chart. */
 final class MoveCases {
@@ -47,10 +49,11 @@ final class MoveCases {
   }
 
   /** Moves three members in, back and in again, and then gives them TLS among themselves. */
-  String inPlace() {
+  void inPlace() {
     installFormer("replicaCount=3,auth.token.ttl=2h");
     ServiceClients clients = startClients();
     clients.awaitWrites();
+    cluster.journal.await("the members", () -> !clients.members().isEmpty());
     List<Long> members = ids(clients);
     List<Runnable> steps =
         List.of(
@@ -71,7 +74,6 @@ final class MoveCases {
     }
     clients.stop();
     release.uninstall();
-    return clients.writes() + " writes, " + clients.takeFigures();
   }
 
   /** The nodes replace the last pod themselves. */
@@ -103,7 +105,7 @@ final class MoveCases {
    * Moves the single member that is the default there, with etcd 3.6, after values that must be
    * refused.
    */
-  String single() {
+  void single() {
     installFormer("removeMemberOnContainerTermination=true,image.tag=3.4.4,program=3.6/etcd");
     assertRefused("size=1", "bitnami.enabled=true");
     assertRefused("fullnameOverride=other", "an empty cluster other would replace");
@@ -135,11 +137,10 @@ final class MoveCases {
     assertTrue(release.helm("test").contains("Succeeded"));
     release.uninstall();
     assertRefused("size=3", "its volumes come from Bitnami's chart");
-    return "one member has moved and grown to three";
   }
 
   /** Moves to a new release with the former service's name, and back to the former volumes. */
-  String bySnapshot() throws IOException {
+  void bySnapshot() throws IOException {
     installFormer("replicaCount=1");
     etcdctl(release.pods().get(0), "--user=root:secret snapshot save /bitnami/etcd/final.db");
     cluster.api.send(
@@ -165,7 +166,6 @@ final class MoveCases {
     release.awaitSettled();
     assertUsersKept(release);
     release.uninstall();
-    return "keys, users and the service's name are kept";
   }
 
   private void installFormer(String more) {
@@ -216,26 +216,21 @@ final class MoveCases {
     return pod.exec((ETCDCTL + line).split(" ", -1));
   }
 
+  /** The clients log in as root, because only root may compare the members' hashes. */
   private ServiceClients startClients() {
-    ManagedChannel first = release.channel(release.pods().get(0).address()).usePlaintext().build();
+    AuthenticateRequest login =
+        AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build();
     Metadata headers = new Metadata();
-    headers.put(
-        Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
-        AuthGrpc.newBlockingStub(first)
-            .withDeadlineAfter(30, TimeUnit.SECONDS)
-            .authenticate(
-                AuthenticateRequest.newBuilder().setName("app").setPassword("own").build())
-            .getToken());
-    first.shutdownNow();
+    try (EtcdConnection first =
+        release.connect(release.pods().get(0).address(), Access.OPEN, new Metadata())) {
+      headers.put(
+          Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+          first
+              .call(c -> EtcdConnection.timed(AuthGrpc.newBlockingStub(c), Waits.PATIENCE).authenticate(login))
+              .getToken());
+    }
     return new ServiceClients(
-        cluster,
-        release.name,
-        address ->
-            release
-                .channel(address)
-                .usePlaintext()
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .build());
+        cluster, release.name, address -> release.connect(address, Access.OPEN, headers));
   }
 
   private static List<Long> ids(ServiceClients clients) {

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * One run of a container: its command as process 1 and not as root, in a read-only root that has
@@ -214,7 +214,7 @@ final class PlayedContainer {
             .filter(each -> Files.exists(Path.of("/proc/" + each.pid() + "/root/.usr")))
             .findFirst();
     if (first.isEmpty()) {
-      return new Commands.Result(1, "the container does not run");
+      return new Commands.Result(1, "", "the container does not run");
     }
     List<String> line =
         new ArrayList<>(

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
 

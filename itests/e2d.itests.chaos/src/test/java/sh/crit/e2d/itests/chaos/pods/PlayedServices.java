@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
+import sh.crit.e2d.itests.harness.Commands;
 
 /** Plays DNS and kube-proxy, which both follow the real controller's EndpointSlices late. */
 final class PlayedServices {

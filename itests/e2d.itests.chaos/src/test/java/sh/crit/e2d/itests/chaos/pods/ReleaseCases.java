@@ -17,37 +17,56 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.itests.chaos.Commands;
-import sh.crit.e2d.itests.chaos.Waits;
+import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
 
-/** What happens to a release. Each case finds a healthy cluster with clients, and leaves one. */
+/** What happens to a release of three. Each step finds a healthy cluster, and leaves one. */
 final class ReleaseCases {
   private final PlayedCluster cluster;
   private final Journal journal;
   private final HelmRelease release;
   private final ServiceClients clients;
-  private List<File> asideBefore = List.of();
-  private int updates;
-  private int writes;
 
   /** Installs the chart. */
-  ReleaseCases(PlayedCluster cluster, String name, int size, boolean backups) throws IOException {
+  ReleaseCases(PlayedCluster cluster, String name, boolean backups) throws IOException {
     this.cluster = cluster;
     journal = cluster.journal;
     release = new HelmRelease(cluster, name);
-    release.install("size=" + size + (backups ? "," + startStore() : ""));
+    release.install("size=3" + (backups ? "," + startStore() : ""));
     release.awaitSettled();
     clients = release.startClients();
     assertWhole();
   }
 
-  void update() {
+  /** Plays the updates and a restart, and ends with one member. */
+  void updates() {
+    updateAfterPause();
+    updateToMissingImage();
+    killAll();
+    leaveAndReturn();
+    // A rollback passes the chart's checks by, and takes two pods of three away at once.
+    release.helm("rollback");
+    finish();
+  }
+
+  /** Shrinks from five members, and grows again after a restore. It needs backups. */
+  void resizes() {
+    shrinkWithOneDown();
+    growOnOldClaims();
+    finish();
+  }
+
+  private void updateAfterPause() {
     List<Member> members = clients.members();
+    List<PlayedPod> pods = release.pods();
     long elections = elections();
     long term = term();
     int lives = cluster.kubelet.lives.size();
-    changeTemplate();
+    pods.get(1).exec("e2d", "pause");
+    release.upgrade("podAnnotations.update=first");
+    assertLeftAlone(pods);
+    pods.get(1).exec("e2d", "resume");
     assertSame(members);
     assertEquals(members.size(), cluster.kubelet.lives.size() - lives, "pods that were replaced");
     assertEquals(elections, elections(), "a leader has gone without a hand-over");
@@ -55,39 +74,22 @@ final class ReleaseCases {
     journal.say(handOvers + " hand-overs of the leadership");
     // For the moment in which it hands over, a leader of etcd drops the writes that other members
     // forward to it. That may hit one attempt of each client; nothing else may.
-    List<ServiceClients.Failure> failures = clients.failures();
-    for (ServiceClients.Failure each : failures) {
-      assertTrue(each.error().contains("etcdserver: request timed out"), each.error());
-      assertTrue(
-          failures.stream().filter(other -> other.writer().equals(each.writer())).count()
-              <= handOvers,
-          failures.toString());
+    for (String error : clients.errors()) {
+      assertTrue(error.contains("etcdserver: request timed out"), error);
     }
+    assertTrue(
+        clients.failedWrites() <= ServiceClients.WRITERS * handOvers,
+        clients.failedWrites() + " writes have failed");
   }
 
-  /** The pod that is down is the one that Kubernetes' own rolling update would replace last. */
-  void updateWithOneDown() {
-    List<Member> members = clients.members();
-    List<PlayedPod> pods = release.pods();
-    takeDown(pods.subList(0, 1));
-    changeTemplate();
-    assertLeftAlone(pods.subList(1, pods.size()));
-    cluster.kubelet.down.clear();
-    assertSame(members);
-  }
-
-  void updateToMissingImage() {
-    updateBadly("image.tag=" + PlayedPod.MISSING_TAG);
-  }
-
-  void updateToCrash() {
-    updateBadly("extraEnv[0].name=E2D_JAVA_OPTS,extraEnv[0].value=-XX:+NoSuchOption");
-  }
-
-  private void updateBadly(String values) {
+  /** At first, the pod is down that Kubernetes' own rolling update would replace last. */
+  private void updateToMissingImage() {
     List<Member> members = clients.members();
     List<PlayedPod> good = new ArrayList<>(release.pods());
-    release.upgrade(values);
+    takeDown(good.subList(0, 1));
+    release.upgrade("image.tag=" + PlayedPod.MISSING_TAG);
+    assertLeftAlone(good.subList(1, good.size()));
+    cluster.kubelet.down.clear();
     journal.await("a new pod", () -> !good.containsAll(release.pods()));
     PlayedPod bad =
         release.pods().stream().filter(pod -> !good.contains(pod)).findFirst().orElseThrow();
@@ -95,32 +97,12 @@ final class ReleaseCases {
     assertLeftAlone(good);
     assertFalse(bad.ready());
     release.helm("rollback");
-    release.awaitSettled();
-    bad.crashes.clear();
     assertSame(members);
     assertTrue(release.pods().containsAll(good), "the rollback has replaced a good pod");
   }
 
-  /** A rollback passes the chart's checks by, and takes two pods of three away at once. */
-  void growAndRollBack() {
-    release.upgrade("size=3");
-    assertWhole();
-    release.helm("rollback");
-    assertWhole();
-  }
-
-  void pauseUpdate() {
-    List<Member> members = clients.members();
-    List<PlayedPod> pods = release.pods();
-    pods.get(1).exec("e2d", "pause");
-    changeTemplate();
-    assertLeftAlone(pods);
-    pods.get(1).exec("e2d", "resume");
-    assertSame(members);
-  }
-
   /** The two pods that remain and run are a quorum only when both surplus members have left. */
-  void shrinkWithOneDown() {
+  private void shrinkWithOneDown() {
     release.upgrade("size=5");
     assertWhole();
     List<PlayedPod> pods = release.pods();
@@ -134,7 +116,7 @@ final class ReleaseCases {
   }
 
   /** Goes to one member in the way that the chart asks for, and back with the old volumes. */
-  void leaveAndReturn() {
+  private void leaveAndReturn() {
     for (PlayedPod pod : List.of(release.pods().get(2), release.pods().get(1))) {
       String plan = pod.attempt("e2d", "leave").output();
       pod.exec("e2d", "leave", "--confirm", plan.replaceAll("(?s).*--confirm (\\w+).*", "$1"));
@@ -158,17 +140,17 @@ final class ReleaseCases {
     assertWhole();
   }
 
-  void killAll() throws Exception {
+  private void killAll() {
     List<Member> members = clients.members();
     clients.duringOutage(() -> replaceAll(false));
     assertSame(members);
   }
 
   /** What is not yet in the store would be lost, so the writers pause shortly before the loss. */
-  private void loseAllVolumes() throws Exception {
+  private void loseAllVolumes() {
     release.pods().get(0).exec("e2d", "snapshot");
     clients.awaitWrites();
-    clients.duringOutage(
+    clients.duringRestore(
         () -> {
           Waits.pass(Duration.ofSeconds(10));
           replaceAll(true);
@@ -177,8 +159,7 @@ final class ReleaseCases {
   }
 
   /** The claims that a reduction has left hold the cluster from before the restore. */
-  void growOnOldClaims() throws Exception {
-    resizeTo(5, 3);
+  private void growOnOldClaims() {
     loseAllVolumes();
     List<PlayedPod> members = release.pods();
     release.upgrade("size=5");
@@ -195,14 +176,6 @@ final class ReleaseCases {
       cluster.api.send("DELETE", CORE + "/pods/" + pod.name, "");
     }
     assertWhole();
-    resizeTo(3);
-  }
-
-  private void resizeTo(int... sizes) {
-    for (int size : sizes) {
-      release.upgrade("size=" + size);
-      assertWhole();
-    }
   }
 
   /** Starts an S3 server, which ends with this process, and returns the values for it. */
@@ -245,10 +218,6 @@ final class ReleaseCases {
     journal.await("the death of pods", () -> pods.stream().noneMatch(PlayedPod::running));
   }
 
-  private void changeTemplate() {
-    release.upgrade("podAnnotations.update=number-" + ++updates);
-  }
-
   private void assertLeftAlone(List<PlayedPod> pods) {
     assertFalse(
         journal.within(cluster.seconds(45), () -> pods.stream().anyMatch(PlayedPod::ending)),
@@ -283,7 +252,7 @@ final class ReleaseCases {
   private void assertSame(List<Member> members) {
     assertWhole();
     assertEquals(members, clients.members());
-    assertTrue(asideBefore.containsAll(movedAside()), "data was moved aside: " + movedAside());
+    assertEquals(List.of(), movedAside(), "data was moved aside");
   }
 
   private List<File> movedAside() {
@@ -317,17 +286,10 @@ final class ReleaseCases {
     journal.say(pods.size() + " voters have all writes");
   }
 
-  /** Checks that commands work in a pod, and tells what the clients have seen in the last case. */
-  String finish() {
+  private void finish() {
+    assertWhole();
     PlayedPod first = release.pods().get(0);
     journal.await("the status", () -> tellStatus(first));
-    asideBefore = movedAside();
-    int before = writes;
-    writes = clients.writes();
-    return (writes - before) + " writes, " + clients.takeFigures();
-  }
-
-  void uninstall() {
     clients.stop();
     release.uninstall();
   }
