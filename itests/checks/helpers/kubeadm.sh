@@ -2,22 +2,44 @@
 # A Kubernetes of one node, made by kubeadm, with containerd, kube-proxy and CoreDNS, on a Debian 12 without an image registry.
 # It has its own namespaces for network, mounts, processes, host name and control groups, and nothing leads out of its network.
 #
-# The script that sources this file has sourced base.sh and set "work", and calls the function that its arguments name after "--call".
+# The script that sources this file has sourced base.sh, and calls "prepare", after which it runs its functions with "inside".
 # If it sets "with_systemd", systemd is the first process, and packages can be installed there.
 # If it sets "endpoint", that host name is the controlPlaneEndpoint. "image_prefix" selects the images by their file names.
 
+. "$top/itests/lib/manual.sh"
+find_appliance
+require_built "$home/etcd/3.6/etcd"
+work=
+[ "${1:-}" != --call ] || work=$2
+version=${home##*/e2d-}
+deb=${home%/*}/e2d_${version}_$(dpkg --print-architecture).deb
+repository=registry.example/e2d
+pki=/etc/kubernetes/pki/etcd
 node_name=node address=10.77.0.1
 [ ! -s "$work/state/identity" ] || read -r node_name address <"$work/state/identity"
 pods=10.244.0.0/24
-cgroup=e2d-kubeadm-$(printf %s "$work" | cksum | cut -d' ' -f1)
 programs=$cache/kubeadm-1.34
-call=("$(readlink -f -- "$0")" --call "$work")
+script=$(readlink -f -- "$0")
 export PATH=$programs/bin:$PATH:/usr/sbin:/sbin
 
-# Prints the block of commands in the manual that contains a text.
-printed() { # page, text
-  awk -v text="$2" '/^```/ {if (index(block, text)) {printf "%s", block; found = 1; exit}; block = ""; open = /sh$/; next}
-    open {block = block $0 "\n"} END {exit !found}' "$top/docs/$1" || fail "docs/$1 has no command with '$2'"
+# Calls the function that the arguments name after "--call". Otherwise it gets the programs and the images.
+prepare() { # arguments of the script
+  if [ "${1:-}" = --call ]; then
+    "${@:3}"
+    exit
+  fi
+  [ "$(id -u)" = 0 ] || skip "only root can run a kubelet"
+  [ -d /sys/fs/cgroup/memory ] || skip "this machine has no control groups of version 1"
+  require containerd runc buildah mmdebstrap catatonit iptables conntrack flock micromamba /usr/lib/cni/bridge
+  [ -z "${with_systemd:-}" ] || { require apt /usr/lib/systemd/systemd && require_built "$deb"; }
+  work=$(mktemp -d)
+  trap 'cluster_down; rm -rf --one-file-system "$work"' EXIT
+  mkdir -p "$cache" "$work/images"
+  {
+    flock 9
+    fetch_programs
+    fetch_images
+  } 9>"$programs.lock"
 }
 
 fetch_programs() {
@@ -26,6 +48,33 @@ fetch_programs() {
   micromamba create --yes --quiet --prefix "$programs" --channel conda-forge --no-deps \
     kubernetes-{server,node,client}=1.34 kubernetes-helm=3 coredns minio-server
   touch "$programs/.complete"
+}
+
+# The cache keeps the images of one build for all checks.
+fetch_images() {
+  local sources kept=$programs/images
+  sources=$({ printed start/install.md 'docker build'; cat "$home.tar.gz" "$top/distribution/Dockerfile" "${BASH_SOURCE[0]}"; } | sha256sum)
+  if [ "$(cat "$kept/sources" 2>/dev/null)" = "$sources" ]; then
+    link_images "$kept" "$work/images"
+  else
+    say "images"
+    with_buildah build_images
+    rm -rf "$kept"
+    mkdir "$kept"
+    link_images "$work/images" "$kept"
+    echo "$sources" >"$kept/sources"
+  fi
+}
+
+link_images() { ln "$1"/*.tar "$2" 2>/dev/null || cp "$1"/*.tar "$2"; } # from, to
+
+docker() { build_image "${@:2}"; } # "build", its arguments
+
+build_images() {
+  base_image
+  cluster_images
+  (cd "$top" && follow start/install.md 'docker build')
+  export_image e2d "$repository:$version"
 }
 
 buildah() { command buildah --root "$work/storage" --runroot "$work/storage-run" --storage-driver overlay "$@"; }
@@ -52,8 +101,7 @@ pack() { # name, base, entry point, files for /usr/bin
 }
 
 # Like debian:bookworm-slim: the minimal system without manuals and translations.
-base_image() {
-  local container
+make_base() { # file
   # shellcheck disable=SC2016 # mmdebstrap gives the hook its argument
   mmdebstrap --quiet --variant=minbase --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/info/*' \
@@ -62,29 +110,37 @@ base_image() {
     --aptopt='Acquire::Languages "none"' --aptopt='Dir::Cache::pkgcache ""' --aptopt='Dir::Cache::srcpkgcache ""' \
     --aptopt='DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; }' \
     --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/info/* "$1"/usr/share/locale/*' \
-    bookworm "$work/base.tar"
+    bookworm "$1"
+}
+
+base_image() {
+  local container
+  if [ ! -e "$programs/base.tar" ]; then
+    make_base "$programs/new.tar"
+    mv "$programs"/{new,base}.tar
+  fi
   container=$(buildah from scratch)
-  buildah add -q "$container" "$work/base.tar" /
+  buildah add -q "$container" "$programs/base.tar" /
   # The slim image keeps these directories, without which Java's package cannot be configured.
   mkdir -p "$(buildah mount "$container")"/usr/share/man/man{1..8}
   buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin --cmd bash "$container"
   buildah commit -q --rm "$container" debian:bookworm-slim >/dev/null
 }
 
-cluster_images() { # directory of an etcd 3.6
+cluster_images() {
   local name
   for name in kube-apiserver kube-controller-manager kube-scheduler; do
     pack "$name:$(kubeadm version -o short)" debian:bookworm-slim '' "$programs/bin/$name"
   done
   pack pause:1 scratch '["/usr/bin/catatonit", "-P"]' "$(readlink -f "$(command -v catatonit)")"
   pack coredns:v1.8.4 debian:bookworm-slim '["/usr/bin/coredns"]' "$programs/bin/coredns"
-  pack etcd:3.6.0 debian:bookworm-slim '' "$1/etcd"
+  pack etcd:3.6.0 debian:bookworm-slim '' "$home/etcd/3.6/etcd"
 }
 
 # Runs a function with mounts of its own, because buildah has a cache in /var/lib/containers whatever its root is.
 with_buildah() {
-  mkdir -p "$work/images" "$work/tmp" /var/lib/containers
-  TMPDIR=$work/tmp unshare --mount sh -ec 'mount -t tmpfs tmpfs /var/lib/containers; exec "$@"' sh "${call[@]}" "$@"
+  mkdir -p "$work/tmp" /var/lib/containers
+  TMPDIR=$work/tmp unshare --mount sh -ec 'mount -t tmpfs tmpfs /var/lib/containers; exec "$@"' sh "$script" --call "$work" "$@"
 }
 
 # One in each hierarchy, below that of the caller, whose limits therefore hold.
@@ -92,21 +148,36 @@ own_cgroups() {
   local controllers path
   while IFS=: read -r _ controllers path; do
     controllers=${controllers#name=}
-    echo "/sys/fs/cgroup/${controllers:-unified}${path%/}/$cgroup"
+    echo "/sys/fs/cgroup/${controllers:-unified}${path%/}/e2d-kubeadm-${work##*.}"
   done </proc/self/cgroup
 }
 
 # Prints the machine's pid of the first process of the namespaces, if it runs.
 first_process() {
   local pid
-  pid=$(cat "$work/pid" 2>/dev/null) && grep -q "/$cgroup" "/proc/$pid/cgroup" 2>/dev/null && echo "$pid"
+  pid=$(cat "$work/pid" 2>/dev/null) && grep -q "/e2d-kubeadm-${work##*.}" "/proc/$pid/cgroup" 2>/dev/null && echo "$pid"
 }
 
 # Runs a function where kubectl, helm and ctr reach the cluster.
 inside() {
   nsenter -t "$(first_process)" --mount --net --pid --uts --ipc \
     env -C "$work/state" HOME="$work/state/home" XDG_CACHE_HOME="${programs%/e2d/*}" KUBECONFIG=/etc/kubernetes/admin.conf \
-    HELM_CACHE_HOME="$work/state/home" "${call[@]}" "$@"
+    HELM_CACHE_HOME="$work/state/home" "$script" --call "$work" "$@"
+}
+
+# Asks the etcd of the control plane.
+control_plane_etcd() { # arguments of etcdctl
+  "$home/etcd/3.6/etcdctl" --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt --cert $pki/healthcheck-client.crt \
+    --key $pki/healthcheck-client.key "$@"
+}
+
+control_plane_revision() { control_plane_etcd get / -w fields | field Revision; }
+
+# The user is "check", the password "kubernetes", and the bucket "backups".
+start_store() { # directory
+  mkdir -p "$1/backups"
+  MINIO_ROOT_USER=check MINIO_ROOT_PASSWORD=kubernetes MINIO_UPDATE=off minio server --quiet --address :9000 "$1" >/var/log/minio.log 2>&1 &
+  await "the store" bash -c ': </dev/tcp/127.0.0.1/9000'
 }
 
 cluster_up() {
@@ -133,7 +204,7 @@ machine_up() { # name, address
     while read -r dir; do echo $BASHPID >"$dir/cgroup.procs"; done <"$work/cgroups"
     init=(catatonit --)
     [ -z "${with_systemd:-}" ] || init=()
-    exec setsid unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc "${init[@]}" "${call[@]}" boot
+    exec setsid unshare --net --mount --pid --uts --ipc --cgroup --fork --kill-child --mount-proc "${init[@]}" "$script" --call "$work" boot
   ) </dev/null >"$work/state/log/init.log" 2>&1 &
   within 60 test -e "$work/state/started"
   pgrep -P $! >"$work/pid"
@@ -268,7 +339,7 @@ END
   cat >$units/kubelet.service <<END
 [Service]
 Environment=XDG_CACHE_HOME=${programs%/e2d/*} APPLIANCE=${APPLIANCE:-}
-ExecStart=${call[*]} run_kubelet
+ExecStart=$script --call $work run_kubelet
 StandardOutput=append:/var/log/kubelet.log
 Restart=always
 RestartSec=1
