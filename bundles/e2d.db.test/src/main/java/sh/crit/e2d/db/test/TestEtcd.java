@@ -124,7 +124,8 @@ public final class TestEtcd {
     Deque<String> last = new ArrayDeque<>();
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       // etcd 3.4 logs only the second of these lines.
-      if (line.contains("ready to serve client requests") || line.contains("serving client traffic")) {
+      if (line.contains("ready to serve client requests")
+          || line.contains("serving client traffic")) {
         return "";
       }
       last.add(line);

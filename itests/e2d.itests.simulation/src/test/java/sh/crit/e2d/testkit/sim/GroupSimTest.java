@@ -93,14 +93,22 @@ class GroupSimTest {
     "ALL_STOPPED, 3, NOTICES, 3",
     "UNTAGGED, 3, NOTICES, 9"
   })
-  void survivesWhatAnAutoScalingGroupDoes(
-      String story, int size, String support, int seeds) {
+  void survivesWhatAnAutoScalingGroupDoes(String story, int size, String support, int seeds) {
     LongStream.rangeClosed(1, seeds)
         .parallel()
         .mapToObj(
             seed ->
                 new GroupPlan(
-                    seed, GroupStory.valueOf(story), size, 0, GroupPlan.Support.valueOf(support), true, true, true, false, 300))
+                    seed,
+                    GroupStory.valueOf(story),
+                    size,
+                    0,
+                    GroupPlan.Support.valueOf(support),
+                    true,
+                    true,
+                    true,
+                    false,
+                    300))
         .forEach(plan -> new GroupSimulation(plan, Variant.REAL).run());
   }
 

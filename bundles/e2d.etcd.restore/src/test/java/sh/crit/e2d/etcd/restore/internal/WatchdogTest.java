@@ -1,11 +1,11 @@
 package sh.crit.e2d.etcd.restore.internal;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,7 +53,9 @@ class WatchdogTest {
     }
   }
 
-  /** Beside its rival, the process gets a seventieth of a processor, less than an idle etcd uses. */
+  /**
+   * Beside its rival, the process gets a seventieth of a processor, less than an idle etcd uses.
+   */
   @Test
   void leavesAProcessThatWaitsForAProcessor() throws Exception {
     Process rival = computeOnOneProcessor(0);

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
@@ -199,7 +199,7 @@ final class RemainsBench implements AutoCloseable {
   }
 
   private final class RealTime implements Timing {
-  private final AtomicLong skippedNanos = new AtomicLong();
+    private final AtomicLong skippedNanos = new AtomicLong();
 
     @Override
     public Instant instant() {
@@ -209,13 +209,13 @@ final class RemainsBench implements AutoCloseable {
     @Override
     public Duration elapsed() {
       return Duration.ofNanos(System.nanoTime() + skippedNanos.get());
-  }
+    }
 
-  /** Skips the wait for a previous owner of the store, which cannot answer here. */
-  @Override
-  public void pause(Duration time) {
-    skippedNanos.addAndGet(time.toNanos());
-  }
+    /** Skips the wait for a previous owner of the store, which cannot answer here. */
+    @Override
+    public void pause(Duration time) {
+      skippedNanos.addAndGet(time.toNanos());
+    }
 
     @Override
     public void after(Duration delay, Runnable task) {

@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.service;
 
-import sh.crit.e2d.snapshot.internal.faults.MemoryDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,6 +25,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.faults.MemoryDir;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
@@ -34,7 +34,8 @@ import sh.crit.e2d.spi.snapshot.Backups;
 /** Making a backup fails at each of its calls in turn. */
 @Tag("long")
 class FaultTest {
-  @TempDir(factory = MemoryDir.class) Path dir;
+  @TempDir(factory = MemoryDir.class)
+  Path dir;
 
   /**
    * After any failure, existing objects are unchanged, listed backups are complete, the newest one

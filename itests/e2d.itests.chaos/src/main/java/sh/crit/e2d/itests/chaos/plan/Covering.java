@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import sh.crit.e2d.itests.chaos.fault.Fault;
 
 /** Chooses set-ups and rounds greedily, so that they bring many pairs that are still missing. */
@@ -102,7 +100,9 @@ public final class Covering {
     firstGain = Math.max(firstGain, gain);
     List<Round> pairs = possible(withAnother(first, setUp), setUp);
     Round chosen =
-        pairs.isEmpty() || random.nextInt(ALONE_ONE_IN) == 0 ? first : Collections.max(pairs, byGain);
+        pairs.isEmpty() || random.nextInt(ALONE_ONE_IN) == 0
+            ? first
+            : Collections.max(pairs, byGain);
     chosen.faults().forEach(fault -> missingFor(fault).remove(setUp.settings()));
     return Optional.of(chosen);
   }

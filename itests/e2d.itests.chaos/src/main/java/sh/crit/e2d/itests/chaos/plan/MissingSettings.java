@@ -14,7 +14,9 @@ final class MissingSettings {
   private final Map<Factor, Set<String>> values = new EnumMap<>(Factor.class);
 
   void add(SetUp setUp) {
-    setUp.values().forEach((f, value) -> values.computeIfAbsent(f, k -> new HashSet<>()).add(value));
+    setUp
+        .values()
+        .forEach((f, value) -> values.computeIfAbsent(f, k -> new HashSet<>()).add(value));
   }
 
   /** Removes settings such as {@code size=3}. */

@@ -63,10 +63,7 @@ public final class Senseless {
               "backups=off",
               "there is nothing to restore",
               "total-loss order-restore replace-all upgrade-and-loss cut-restore cut-order-restore"),
-          new Rule(
-              "backups=off",
-              "there is no store",
-              "stalled-store filling-disk"),
+          new Rule("backups=off", "there is no store", "stalled-store filling-disk"),
           new Rule("store=directory", "only a bucket keeps old versions", "intruder"),
           new Rule("store=s3", "it needs a store on a node's disk", "stalled-store filling-disk"),
           new Rule("store=s3", "it breaks the link to a directory", "store-cut store-down"),

@@ -3,12 +3,9 @@ package sh.crit.e2d.itests.chaos.pods;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
 
@@ -55,8 +52,7 @@ public final class ChartCases {
     long begin = System.nanoTime();
     cases.get(name).run();
     cluster.journal.requireNoFailure();
-    cluster.journal.say(
-        "PASSED %s in %d s".formatted(name, Waits.since(begin).toSeconds()));
+    cluster.journal.say("PASSED %s in %d s".formatted(name, Waits.since(begin).toSeconds()));
   }
 
   private void cleanUp() {

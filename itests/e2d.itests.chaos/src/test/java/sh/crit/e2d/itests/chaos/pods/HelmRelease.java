@@ -1,21 +1,17 @@
 package sh.crit.e2d.itests.chaos.pods;
 
-import io.grpc.Channel;
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import java.util.Optional;
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.harness.Access;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.APPS;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.CORE;
 import static sh.crit.e2d.itests.chaos.pods.ControlPlane.NAMESPACE;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,9 +19,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.harness.Access;
 import sh.crit.e2d.itests.harness.Commands;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 
 /** A release of the chart. Its name contains "etcd", so its objects have the same name. */
 final class HelmRelease {

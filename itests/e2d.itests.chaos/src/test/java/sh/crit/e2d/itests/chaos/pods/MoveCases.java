@@ -1,7 +1,5 @@
 package sh.crit.e2d.itests.chaos.pods;
 
-import sh.crit.e2d.itests.harness.EtcdConnection;
-import sh.crit.e2d.itests.harness.Access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,15 +9,14 @@ import static sh.crit.e2d.itests.chaos.pods.ControlPlane.CORE;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.Member;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.itests.harness.Access;
+import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Waits;
 
 /** The ways of docs/kubernetes/bitnami.md, from plain etcds in the layout of Bitnami's chart. */
@@ -226,7 +223,10 @@ final class MoveCases {
       headers.put(
           Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
           first
-              .call(c -> EtcdConnection.timed(AuthGrpc.newBlockingStub(c), Waits.PATIENCE).authenticate(login))
+              .call(
+                  c ->
+                      EtcdConnection.timed(AuthGrpc.newBlockingStub(c), Waits.PATIENCE)
+                          .authenticate(login))
               .getToken());
     }
     return new ServiceClients(

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.chaos.net.Network;
+import sh.crit.e2d.itests.harness.Commands;
 
 /**
  * Runs every pod that appears, and decides nothing about them. A pod returns with another address,

@@ -19,9 +19,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.net.Host;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.itests.chaos.net.Host;
 
 /** One life of a pod with one container, from its binding to its removal from the API server. */
 final class PlayedPod {
