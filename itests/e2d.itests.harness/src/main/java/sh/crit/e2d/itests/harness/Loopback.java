@@ -3,7 +3,7 @@ package sh.crit.e2d.itests.harness;
 import java.util.List;
 
 /** A loopback address of this machine, whose other addresses and ports other tests use. */
-public record Loopback(String address, Ports ports) implements Machine {
+public record Loopback(String address, Ports ports) implements NodeMachine {
   /** Returns 127.0.0.1 with free ports. */
   public static Loopback free() {
     return new Loopback("127.0.0.1", Ports.free(List.of("127.0.0.1")));

@@ -44,7 +44,7 @@ public class Node implements AutoCloseable {
   private final Path dir;
   private final Path config;
   private final Path dataDir;
-  private final Machine machine;
+  private final NodeMachine machine;
   private volatile Path home;
   private volatile List<String> wrapper = List.of();
   private volatile Map<String, String> environment = Map.of();
@@ -57,7 +57,7 @@ public class Node implements AutoCloseable {
    * @param home the unpacked appliance
    * @param dir for its output
    */
-  public Node(Path home, Path dir, Path config, Path dataDir, Machine machine) {
+  public Node(Path home, Path dir, Path config, Path dataDir, NodeMachine machine) {
     this.home = home;
     this.dir = Trees.make(dir);
     this.config = config;
@@ -66,7 +66,7 @@ public class Node implements AutoCloseable {
   }
 
   /** Creates a node of the appliance under test, with all its files in one directory. */
-  public static Node of(Path dir, Machine machine, String settings) {
+  public static Node of(Path dir, NodeMachine machine, String settings) {
     Node node =
         new Node(Distribution.home(), dir, dir.resolve("e2d.yaml"), dir.resolve("data"), machine);
     node.configure(settings);

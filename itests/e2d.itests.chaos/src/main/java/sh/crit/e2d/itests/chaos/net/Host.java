@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.itests.harness.Machine;
+import sh.crit.e2d.itests.harness.NodeMachine;
 import sh.crit.e2d.itests.harness.Waits;
 
 /**
  * One network namespace with one interface. It exists as long as a process that reads our pipe, so
  * it disappears with this process in any case.
  */
-public final class Host implements Machine, AutoCloseable {
+public final class Host implements NodeMachine, AutoCloseable {
   /** An unused address: the bridge sends such a frame to all hosts, and none accepts it. */
   private static final String NOWHERE = "02:00:00:00:de:ad";
 

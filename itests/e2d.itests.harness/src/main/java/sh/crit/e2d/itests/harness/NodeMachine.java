@@ -3,7 +3,7 @@ package sh.crit.e2d.itests.harness;
 import java.util.List;
 
 /** Where a node runs: on a {@link Loopback} address, or in a network namespace of its own. */
-public interface Machine {
+public interface NodeMachine {
   /** Returns its current IP address. */
   String address();
 
