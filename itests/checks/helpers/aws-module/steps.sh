@@ -228,6 +228,8 @@ check_earlier_module() {
 check_rollback() {
   say 'another package, and what a rollback needs'
   local key=packages/e2d_${package##*_} version
+  # The upgrade from the last release causes a refresh only if the launch template has changed.
+  rm -f refreshes
   echo later >"later_${package##*_}"
   apply_with "package = \"later_${package##*_}\""
   version=$(aws s3api list-object-versions --bucket "$bucket" --prefix "$key" --query 'Versions[1].VersionId' --output text)
@@ -238,8 +240,8 @@ check_rollback() {
   cp -R "$("$moto/python" -c 'import botocore; print(botocore.BOTOCORE_ROOT)')/data/autoscaling" models/
   find models -type f ! -name service-2.json -delete
   block sh 3 | AWS_DATA_PATH=$PWD/models bash -e >/dev/null || fail "the manual's command for an instance refresh"
-  jq -se 'length == 3 and all(.Preferences | .MinHealthyPercentage == 100 and .MaxHealthyPercentage == 100 and .InstanceWarmup == 300 and
-    (.SkipMatching | not))' refreshes >/dev/null || fail "these are not three refreshes that launch first: $(cat refreshes)"
+  jq -se 'length == 2 and all(.Preferences | .MinHealthyPercentage == 100 and .MaxHealthyPercentage == 100 and .InstanceWarmup == 300 and
+    (.SkipMatching | not))' refreshes >/dev/null || fail "these are not two refreshes that launch first: $(cat refreshes)"
   echo "The bucket has the previous package, and the manual's refresh has the preferences of the module."
 }
 
