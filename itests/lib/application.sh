@@ -16,9 +16,9 @@ start_application() { # seconds of the lock's lease
   pids+=($!)
   await 'the application has its lock' test -s "$work/held"
   from=$(present_revision)
-  # A member without a leader ends its watches, and clients open them again.
+  # A member without a leader ends its watches, and clients open them again. Each watch replays all writes.
   while [[ -d $work && ! -e $work/stop-watching ]]; do
-    "${etcd_client[@]}" watch --prefix /written/ --rev "$from" >>"$work/watched" 2>>"$work/write-errors" || sleep 1
+    "${etcd_client[@]}" watch --prefix /written/ --rev "$from" >"$work/watched" 2>>"$work/write-errors" || sleep 1
   done &
   watcher=$!
   start_writer 0.3 etcd_client
@@ -41,6 +41,7 @@ stop_application() {
   stop_writers
   [ -n "$(etcd_client get "$(head -n 1 "$work/held")" --keys-only)" ] || fail 'the application has lost its lock'
   patience=30 await 'the watch has seen each write' has_watched_all
+  ! grep '^/written/' "$work/watched" | sort | uniq -d | grep . || fail 'the watch has seen these writes twice'
   end_watch
   forget "$holder"
   kill "$holder"
