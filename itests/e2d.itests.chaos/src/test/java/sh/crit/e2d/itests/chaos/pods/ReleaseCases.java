@@ -77,9 +77,8 @@ final class ReleaseCases {
     for (String error : clients.errors()) {
       assertTrue(error.contains("etcdserver: request timed out"), error);
     }
-    assertTrue(
-        clients.failedWrites() <= ServiceClients.WRITERS * handOvers,
-        clients.failedWrites() + " writes have failed");
+    long failed = clients.mostFailuresOfOneWriter();
+    assertTrue(failed <= handOvers, failed + " writes of one client have failed");
   }
 
   /** At first, the pod is down that Kubernetes' own rolling update would replace last. */

@@ -23,9 +23,6 @@ import sh.crit.e2d.itests.harness.history.Load;
 
 /** Clients that know only the Service. They hold a lock, write, watch, and observe the quorum. */
 final class ServiceClients {
-  /** The number of writers in a {@link Load}. Each gets a connection of its own. */
-  static final int WRITERS = 4;
-
   private static final Duration LEASE = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration LOOK = Duration.ofSeconds(2);
@@ -59,7 +56,7 @@ final class ServiceClients {
     this.cluster = cluster;
     this.connect = connect;
     String service = cluster.api.get(CORE + "/services/" + serviceName).text("spec.clusterIP");
-    connections = Stream.generate(() -> connect.apply(service)).limit(WRITERS).toList();
+    connections = Stream.generate(() -> connect.apply(service)).limit(Load.WRITERS).toList();
     observer = connect.apply(service);
     auditor = connect.apply(service);
     lockAndWatch = new Clientele(List.of(connect.apply(service)), true, LEASE);
@@ -147,8 +144,8 @@ final class ServiceClients {
     return load.failures();
   }
 
-  long failedWrites() {
-    return history.withoutAnswer();
+  long mostFailuresOfOneWriter() {
+    return load.mostFailuresOfOneWriter();
   }
 
   /** Returns the members as they were at the last read. */
@@ -166,6 +163,7 @@ final class ServiceClients {
     running = false;
     load.close();
     lockAndWatch.close();
-    cluster.journal.say(history.written() + " writes, and " + failedWrites() + " others failed");
+    cluster.journal.say(
+        history.written() + " writes, and " + history.withoutAnswer() + " others failed");
   }
 }

@@ -19,7 +19,9 @@ import sh.crit.e2d.itests.harness.Waits;
 
 /** Clients that write and read continuously. Each switches to the next member when one fails. */
 public final class Load implements AutoCloseable {
-  private static final int WRITERS = 4;
+  /** The number of clients that write. */
+  public static final int WRITERS = 4;
+
   private static final int READERS = 2;
   private static final long END_SECONDS = 30;
 
@@ -28,6 +30,7 @@ public final class Load implements AutoCloseable {
   private final Duration deadline;
   private final AtomicLong answered = new AtomicLong();
   private final Set<String> failures = ConcurrentHashMap.newKeySet();
+  private final AtomicLong mostFailures = new AtomicLong();
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(WRITERS + READERS);
 
@@ -65,6 +68,11 @@ public final class Load implements AutoCloseable {
     return Set.copyOf(failures);
   }
 
+  /** Returns how many writes have failed for the client that was hit most often. */
+  public long mostFailuresOfOneWriter() {
+    return mostFailures.get();
+  }
+
   /** A client that fails unnoticed would make every check easier to pass. */
   private Runnable guarded(Runnable client) {
     return () -> {
@@ -79,6 +87,7 @@ public final class Load implements AutoCloseable {
 
   private final class Writer {
     private int at;
+    private long failed;
 
     Writer(int id) {
       this.at = id;
@@ -93,6 +102,7 @@ public final class Load implements AutoCloseable {
         answered.incrementAndGet();
       } catch (StatusRuntimeException e) {
         failures.add(endpoint(at) + ": " + e.getMessage());
+        mostFailures.accumulateAndGet(++failed, Math::max);
         history.unanswered();
         at++;
       }
