@@ -106,12 +106,13 @@ run_node() { "${homes[$1]:-$home}/bin/e2d" run -c "$work/node$1.yaml" & } >"$wor
 # A node without a data directory plays a new machine, which remembers nothing, unless "same_machines" is set.
 forget_if_new() { [[ -n ${same_machines:-} || -e $work/data$1 ]] || rm -rf "$work/.node$1.yaml.memory"; } # node
 
+# NODE_JAVA_OPTS is like E2D_JAVA_OPTS, but not for commands.
 appliances=()
 launch() { # nodes
   local n
   for n in "${@:-${cluster[@]}}"; do
     forget_if_new "$n"
-    run_node "$n"
+    E2D_JAVA_OPTS=${E2D_JAVA_OPTS:-${NODE_JAVA_OPTS:-}} run_node "$n"
     appliances[n]=$!
     pids+=($!)
   done

@@ -4,7 +4,7 @@
 
 cores=$(nproc)
 # In hundredths of a processor. The rest is for the peaks, such as three nodes that start.
-capacity=$((cores * 60))
+capacity=$((cores * 80))
 declare -A pid_of=() began_at=()
 
 peak_load=0
@@ -35,6 +35,9 @@ log_of() { echo "$logs/${1//[^a-zA-Z0-9.-]/_}.log"; } # job
 
 start_check() { # job
   local words check network=own-network
+  # Most nodes end before Java's second compiler pays. The gate and the checks that judge times run them as users do.
+  local -x NODE_JAVA_OPTS=
+  [[ ${when[$1]:-} = gate || ${cpu[$1]:-alone} = alone ]] || NODE_JAVA_OPTS=-XX:TieredStopAtLevel=1
   read -ra words <<<"$1"
   check=$top/itests/checks/${words[0]}
   ! grep -q '^# network: ' "$check" || network=host-network
