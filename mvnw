@@ -16,15 +16,15 @@ die() {
 require_jdk() {
   if [ -n "${JAVA_HOME:-}" ]; then
     javac=$JAVA_HOME/bin/javac
-    [ -x "$javac" ] || die "JAVA_HOME=$JAVA_HOME is not a JDK: it has no bin/javac" "set it to a JDK 17 or newer, or unset it"
+    [ -x "$javac" ] || die "JAVA_HOME=$JAVA_HOME is not a JDK: it has no bin/javac" "set it to a JDK 25 or newer, or unset it"
   else
     javac=$(command -v javac) || die "no JDK: neither JAVA_HOME is set nor is javac on PATH" \
-      "install a JDK 17 or newer (Debian: apt-get install openjdk-17-jdk-headless)"
+      "install a JDK 25 or newer (Debian 13: apt-get install openjdk-25-jdk-headless)"
   fi
   # "javac 17.0.15", "javac 1.8.0_402", "javac 26-ea"
   release=$("$javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p')
   [ -n "$release" ] || die "$javac does not tell its version"
-  [ "$release" -ge 17 ] || die "$javac is $("$javac" -version 2>&1); install a JDK 17 or newer, and set JAVA_HOME to it"
+  [ "$release" -ge 25 ] || die "$javac is $("$javac" -version 2>&1); install a JDK 25 or newer, and set JAVA_HOME to it"
 }
 
 at_least() {

@@ -24,7 +24,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <e2d.failOnWarning>true</e2d.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -321,8 +321,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8.6,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -378,9 +378,9 @@
 
   <profiles>
     <profile>
-      <!-- Each JDK adds warnings, which must not stop the build on a system that has no JDK 17. -->
+      <!-- Each JDK adds warnings, which must not stop the build on a system that has no JDK 25. -->
       <id>newer-jdk</id>
-      <activation><jdk>[18,)</jdk></activation>
+      <activation><jdk>[26,)</jdk></activation>
       <properties><e2d.failOnWarning>false</e2d.failOnWarning></properties>
     </profile>
     <profile>

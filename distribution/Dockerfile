@@ -4,13 +4,13 @@
 # ConfigMap. Without a configuration of yours, the node serves whoever reaches the container.
 ARG VERSION=2.0.0-SNAPSHOT
 
-FROM debian:bookworm-slim AS build
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
+FROM debian:trixie-slim AS build
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils
 # All of Java SE, so that plugins can rely on it, and what e2d and its libraries use beyond it.
 # Graphics and translations are left out. If a plugin needs another module of the JDK, add it here.
-ARG JAVA_MODULES=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.random,jdk.security.auth,jdk.unsupported,jdk.zipfs
+ARG JAVA_MODULES=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.httpserver,jdk.jcmd,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs
 # e2d's class archives extend that of the runtime. Debian keeps the trusted authorities outside of Java's modules.
-RUN jlink --add-modules "$JAVA_MODULES" --compress=2 --strip-debug --no-header-files --no-man-pages --output /opt/java \
+RUN jlink --add-modules "$JAVA_MODULES" --compress=zip-6 --strip-debug --no-header-files --no-man-pages --output /opt/java \
  && /opt/java/bin/java -Xshare:dump \
  && cp --remove-destination /etc/ssl/certs/java/cacerts /opt/java/lib/security/cacerts
 ARG VERSION
@@ -18,7 +18,7 @@ ADD e2d-${VERSION}.tar.gz /build/
 RUN mv "/build/e2d-$VERSION" /usr/lib/e2d \
  && { test -x /usr/lib/e2d/etcd/3.7/etcd || { echo 'This archive has no etcd 3.7; build it with ./mvnw package -DskipTests.' && false; }; }
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 COPY --from=build /opt/java /opt/java
 COPY --from=build /usr/lib/e2d /usr/lib/e2d
 ENV JAVA_HOME=/opt/java LANG=C.UTF-8
@@ -37,7 +37,7 @@ LABEL org.opencontainers.image.title=e2d \
       org.opencontainers.image.description="Runs self-healing, highly available etcd clusters" \
       org.opencontainers.image.version=$VERSION \
       org.opencontainers.image.licenses=Apache-2.0 \
-      org.opencontainers.image.base.name=debian:bookworm-slim
+      org.opencontainers.image.base.name=debian:trixie-slim
 # By number, or Kubernetes could not tell that it is not root.
 USER 7980:7980
 # Commands such as "e2d report" write into the working directory.

@@ -26,12 +26,12 @@
     <e2d.system>${e2d.output}/system</e2d.system>
     <debArchitecture>amd64</debArchitecture>
     <rpmArchitecture>x86_64</rpmArchitecture>
-    <!-- No single name stands for "Java 17 or newer" in rpm. Red Hat gives java-headless only to the system's default Java, and
+    <!-- No single name stands for "Java 25 or newer" in rpm. Red Hat gives java-headless only to the system's default Java, and
          Temurin gives it no version, so that its Java 8 matches any range. All vendors provide names with the major version. -->
-    <rpmJava.default>(java-headless &gt;= 1:17 without java-headless &lt; 1:17)</rpmJava.default>
-    <rpmJava.headless>jre-17-headless or jre-21-headless or jre-25-headless or jre-26-headless or jre-27-headless or jre-28-headless or jre-29-headless</rpmJava.headless>
-    <rpmJava.jdk>java-17 or java-18 or java-19 or java-20 or java-21 or java-22 or java-23 or java-24 or java-25 or java-26 or java-27 or java-28 or java-29</rpmJava.jdk>
-    <rpmJava.jre>jre-17 or jre-18 or jre-19 or jre-20 or jre-21 or jre-22 or jre-23 or jre-24 or jre-25 or jre-26 or jre-27 or jre-28 or jre-29</rpmJava.jre>
+    <rpmJava.default>(java-headless &gt;= 1:25 without java-headless &lt; 1:25)</rpmJava.default>
+    <rpmJava.headless>jre-25-headless or jre-26-headless or jre-27-headless or jre-28-headless or jre-29-headless</rpmJava.headless>
+    <rpmJava.jdk>java-25 or java-26 or java-27 or java-28 or java-29</rpmJava.jdk>
+    <rpmJava.jre>jre-25 or jre-26 or jre-27 or jre-28 or jre-29</rpmJava.jre>
   </properties>
 
   <dependencies>
@@ -341,7 +341,7 @@ It includes etcd.</description>
                 <require><name>(${rpmJava.headless} or ${rpmJava.default} or ${rpmJava.jre} or ${rpmJava.jdk})</name></require>
               </requires>
               <!-- What dnf installs on a machine without Java. -->
-              <suggests><suggest><name>java-21-openjdk-headless</name></suggest></suggests>
+              <suggests><suggest><name>java-25-openjdk-headless</name></suggest></suggests>
               <prerequisites><prerequisite><name>/usr/sbin/useradd</name></prerequisite></prerequisites>
               <beforeInstallation><file>${project.basedir}/src/system/rpm/pre</file></beforeInstallation>
               <afterInstallation><file>${project.basedir}/src/system/rpm/post</file></afterInstallation>

@@ -1,11 +1,11 @@
 # shellcheck shell=sh
 # Finds the Java that runs e2d. The script that reads this file defines "die".
 
-# Sets "java", its "major" version, and the options in "grants". JAVA_HOME is never overruled. The java on PATH is passed over if it
-# is too old, because a system's default often stays Java 8 or 11 when a newer one is installed.
+# Sets "java". JAVA_HOME is never overruled. The java on PATH is passed over if it is too old, because a system's default often stays
+# when a newer one is installed.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
-    try_java "$JAVA_HOME/bin/java" || die "$problem; e2d needs Java 17 or newer, so set JAVA_HOME to one, or unset it"
+    try_java "$JAVA_HOME/bin/java" || die "$problem; e2d needs Java 25 or newer, so set JAVA_HOME to one, or unset it"
     return 0
   fi
   problem='there is no java on PATH'
@@ -14,7 +14,7 @@ find_java() {
   for candidate in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /opt/java /opt/java/*; do
     if try_java "$candidate/bin/java"; then return 0; fi
   done
-  die "$problem_on_path; e2d needs Java 17 or newer, so install one, or set JAVA_HOME to one"
+  die "$problem_on_path; e2d needs Java 25 or newer, so install one, or set JAVA_HOME to one"
 }
 
 # Fails and sets "problem" if this Java cannot run e2d.
@@ -35,10 +35,5 @@ try_java() { # binary
   version=${version%%\"*}
   major=${version#1.}
   major=${major%%[!0-9]*}
-  [ "${major:-0}" -ge 17 ] || { problem="$java is Java ${version:-of an unknown version}"; return 1; }
-
-  # Later Javas warn when zstd's native code is loaded, and when the framework uses sun.misc.Unsafe. Earlier ones lack the options.
-  grants=
-  [ "$major" -lt 22 ] || grants=--enable-native-access=ALL-UNNAMED
-  [ "$major" -lt 24 ] || grants="$grants --sun-misc-unsafe-memory-access=allow"
+  [ "${major:-0}" -ge 25 ] || { problem="$java is Java ${version:-of an unknown version}"; return 1; }
 }

@@ -100,7 +100,7 @@ pack() { # name, base, entry point, files for /usr/bin
   export_image "$1" "localhost/$1"
 }
 
-# Like debian:bookworm-slim: the minimal system without manuals and translations.
+# Like debian:trixie-slim: the minimal system without manuals and translations.
 make_base() { # file
   # shellcheck disable=SC2016 # mmdebstrap gives the hook its argument
   mmdebstrap --quiet --variant=minbase --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
@@ -110,31 +110,31 @@ make_base() { # file
     --aptopt='Acquire::Languages "none"' --aptopt='Dir::Cache::pkgcache ""' --aptopt='Dir::Cache::srcpkgcache ""' \
     --aptopt='DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; }' \
     --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/info/* "$1"/usr/share/locale/*' \
-    bookworm "$1"
+    trixie "$1"
 }
 
 base_image() {
   local container
-  if [ ! -e "$programs/base.tar" ]; then
+  if [ ! -e "$programs/base-13.tar" ]; then
     make_base "$programs/new.tar"
-    mv "$programs"/{new,base}.tar
+    mv "$programs"/{new,base-13}.tar
   fi
   container=$(buildah from scratch)
-  buildah add -q "$container" "$programs/base.tar" /
+  buildah add -q "$container" "$programs/base-13.tar" /
   # The slim image keeps these directories, without which Java's package cannot be configured.
   mkdir -p "$(buildah mount "$container")"/usr/share/man/man{1..8}
   buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin --cmd bash "$container"
-  buildah commit -q --rm "$container" debian:bookworm-slim >/dev/null
+  buildah commit -q --rm "$container" debian:trixie-slim >/dev/null
 }
 
 cluster_images() {
   local name
   for name in kube-apiserver kube-controller-manager kube-scheduler; do
-    pack "$name:$(kubeadm version -o short)" debian:bookworm-slim '' "$programs/bin/$name"
+    pack "$name:$(kubeadm version -o short)" debian:trixie-slim '' "$programs/bin/$name"
   done
   pack pause:1 scratch '["/usr/bin/catatonit", "-P"]' "$(readlink -f "$(command -v catatonit)")"
-  pack coredns:v1.8.4 debian:bookworm-slim '["/usr/bin/coredns"]' "$programs/bin/coredns"
-  pack etcd:3.6.0 debian:bookworm-slim '' "$home/etcd/3.6/etcd"
+  pack coredns:v1.8.4 debian:trixie-slim '["/usr/bin/coredns"]' "$programs/bin/coredns"
+  pack etcd:3.6.0 debian:trixie-slim '' "$home/etcd/3.6/etcd"
 }
 
 # Runs a function with mounts of its own, because buildah has a cache in /var/lib/containers whatever its root is.

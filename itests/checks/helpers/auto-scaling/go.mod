@@ -1,3 +1,3 @@
 module e2d.crit.sh/auto-scaling
 
-go 1.26.0
+go 1.27.0

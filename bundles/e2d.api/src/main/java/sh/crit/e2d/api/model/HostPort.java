@@ -66,7 +66,6 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return byHost != 0 ? byHost : Integer.compare(port, other.port);
   }
 
-  /** {@code host:port}, an IPv6 address in brackets. */
   /** Written out, because the record's own methods take a sixth of the time until etcd starts. */
   @Override
   public boolean equals(Object other) {
@@ -78,6 +77,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return 31 * host.hashCode() + port;
   }
 
+  /** {@code host:port}, an IPv6 address in brackets. */
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

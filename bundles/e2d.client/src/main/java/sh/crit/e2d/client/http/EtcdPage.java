@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSocketFactory;
  * One request for a page that etcd serves by HTTP/1, such as its health or its metrics. It uses no
  * proxy, follows no redirect and keeps no connection.
  *
- * <p>The JDK's newer {@code HttpClient} refuses hosts with underscores, which etcd accepts. In Java
- * 17 it also cannot be closed, and has no timeout for a body.
+ * <p>The JDK's newer {@code HttpClient} refuses hosts with underscores, which etcd accepts. It also
+ * has no timeout for a body.
  */
 public final class EtcdPage implements AutoCloseable {
   private final HttpURLConnection connection;

@@ -45,6 +45,7 @@ public abstract class HttpStore implements Store {
    *     buffer
    * @param timeout how long there may be no progress before a request is repeated
    */
+  @SuppressWarnings("this-escape") // No token is issued before the first request.
   protected HttpStore(String operation, ObjectUrl at, int chunk, Duration timeout) {
     this.operation = operation;
     this.at = at;

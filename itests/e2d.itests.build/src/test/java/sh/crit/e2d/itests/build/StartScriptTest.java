@@ -39,7 +39,7 @@ class StartScriptTest {
   })
   void choosesTheJvmByTheCommandWhereverItsFlagsStand(String line, String expected)
       throws Exception {
-    Outcome run = run("17.0.1", line);
+    Outcome run = run("25.0.1", line);
     assertTrue(run.out().endsWith(".Main " + line + "\n"), run.toString());
     String mode = run.out().substring("@lib/".length(), run.out().indexOf(".args"));
     String compilers = run.out().contains("TieredStopAtLevel=4") ? " with both compilers" : "";
@@ -51,7 +51,7 @@ class StartScriptTest {
     String line =
         "e2d: "
             + directory.resolve("jdk/bin/java")
-            + " is Java 1.8.0_402; e2d needs Java 17 or newer, so set JAVA_HOME to one, or unset it\n";
+            + " is Java 1.8.0_402; e2d needs Java 25 or newer, so set JAVA_HOME to one, or unset it\n";
     assertEquals(new Outcome(2, "", line), run("1.8.0_402", "run"));
   }
 

@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.brain.Step;
 
 /**
- * The action for each type of step. Java 17 cannot check that code covers all cases of a sealed
- * type, so this table does: no engine can be created while a step has no action.
+ * The action for each type of step. Several classes fill this table, and no engine can be created
+ * while a step has no action.
  */
 final class StepTable {
   private final Map<Class<?>, Action<Step>> actions = new HashMap<>();

@@ -20,7 +20,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
-import sh.crit.e2d.commands.SocketStreams;
+import java.io.BufferedInputStream;
+import java.nio.channels.Channels;
 import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running appliance of a data directory. */
@@ -42,8 +43,8 @@ final class ControlConnection implements AutoCloseable {
     this.files = files;
     this.channel = channel;
     this.watch = watch;
-    this.in = SocketStreams.in(channel);
-    this.out = new DataOutputStream(new BufferedOutputStream(SocketStreams.out(channel)));
+    this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+    this.out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
   }
 
   /**

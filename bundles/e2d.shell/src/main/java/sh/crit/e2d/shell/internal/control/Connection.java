@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
-import sh.crit.e2d.commands.SocketStreams;
+import java.io.BufferedInputStream;
+import java.nio.channels.Channels;
 
 /**
  * One client. This thread reads from it as long as it is connected, while another one runs the
@@ -34,7 +35,7 @@ final class Connection implements AutoCloseable {
     this.socket = socket;
     this.opener = opener;
     this.threads = threads;
-    this.frames = new FrameWriter(SocketStreams.out(socket));
+    this.frames = new FrameWriter(Channels.newOutputStream(socket));
   }
 
   /**
@@ -46,7 +47,7 @@ final class Connection implements AutoCloseable {
   void serve(ScheduledExecutorService timer, long millis) {
     ScheduledFuture<?> deadline = timer.schedule(this::close, millis, TimeUnit.MILLISECONDS);
     try {
-      DataInputStream in = SocketStreams.in(socket);
+      DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
       Request request = Request.read(in);
       if (deadline.cancel(false)) {
         frames.accept();

@@ -10,6 +10,7 @@ import java.util.Optional;
  * Loads the native code of zstd. It comes from the appliance's files, or from where a framework
  * unpacks that of the bundle.
  */
+@SuppressWarnings("restricted")
 final class ZstdLibrary {
   private static final String ZSTD = "zstd-jni-" + ZstdVersion.VERSION;
 

@@ -33,6 +33,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
  * An etcd in memory whose snapshots really hold its keys, so that what comes back can be compared
  * with what was there at that revision. Its tool and its scratch etcds are steps as well.
  */
+@SuppressWarnings("overloads")
 final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   private static final int PAGES = 8;
   private static final int CONTENT_AT = PAGES * 4096 / 2;

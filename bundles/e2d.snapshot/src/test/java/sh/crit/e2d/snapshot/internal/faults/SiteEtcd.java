@@ -14,6 +14,7 @@ import sh.crit.e2d.spi.etcd.Bytes;
 import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /** One member of a site's cluster. */
+@SuppressWarnings("overloads")
 final class SiteEtcd extends FakeEtcd implements EtcdChanges {
   /** Spares the recorder its short polls. */
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(2500);

@@ -37,6 +37,7 @@ import sh.crit.e2d.spi.etcd.EtcdRestore;
  * An etcd of any size that makes one revision at each step of time. Revisions follow from their
  * numbers, so it needs no memory, and a restore can compare each one that it gets.
  */
+@SuppressWarnings("overloads")
 final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   private static final int BLOCK = 32 << 10;
   private static final int VALUE = 1000;

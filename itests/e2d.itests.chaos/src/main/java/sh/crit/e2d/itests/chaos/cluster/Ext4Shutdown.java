@@ -9,8 +9,8 @@ import sh.crit.e2d.itests.harness.Commands;
 /** Shuts ext4 file systems down without writing their cached data or their journals. */
 final class Ext4Shutdown {
   /**
-   * Java 17 cannot issue an ioctl. On a directory that is not mounted, this one would shut down the
-   * host's file system. So the script checks the descriptor that it then uses, not the path.
+   * On a directory that is not mounted, this ioctl would shut down the host's file system. So the
+   * script checks the descriptor that it then uses, not the path.
    */
   private static final String SCRIPT =
       """

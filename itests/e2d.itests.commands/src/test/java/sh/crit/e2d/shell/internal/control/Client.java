@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import sh.crit.e2d.commands.SocketStreams;
+import java.io.BufferedInputStream;
+import java.nio.channels.Channels;
 
 /** A client of the control socket that uses the protocol byte by byte. */
 public final class Client implements AutoCloseable {
@@ -28,8 +29,8 @@ public final class Client implements AutoCloseable {
   public Client(Path path) throws IOException {
     socket = SocketChannel.open(StandardProtocolFamily.UNIX);
     socket.connect(UnixDomainSocketAddress.of(path));
-    in = SocketStreams.in(socket);
-    out = new DataOutputStream(SocketStreams.out(socket));
+    in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
+    out = new DataOutputStream(Channels.newOutputStream(socket));
   }
 
   public static Reply run(Path path, boolean json, String... arguments) throws IOException {
