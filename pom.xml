@@ -62,20 +62,20 @@
          annotations, common protos and tcnative, keep the version that their library asks for. So does the kXML within Felix. -->
     <osgi.core.version>8.0.0</osgi.core.version>
     <osgi.component.version>1.5.1</osgi.component.version>
-    <felix.framework.version>7.0.5</felix.framework.version>
-    <felix.scr.version>2.2.18</felix.scr.version>
-    <felix.configadmin.version>1.9.26</felix.configadmin.version>
+    <felix.framework.version>8.1.0</felix.framework.version>
+    <felix.scr.version>2.3.0</felix.scr.version>
+    <felix.configadmin.version>1.10.0</felix.configadmin.version>
     <felix.metatype.version>1.2.4</felix.metatype.version>
-    <felix.log.version>1.3.0</felix.log.version>
+    <felix.log.version>1.3.2</felix.log.version>
     <felix.eventadmin.version>1.6.4</felix.eventadmin.version>
     <felix.feature.version>1.0.2</felix.feature.version>
-    <felix.cm.json.version>2.0.6</felix.cm.json.version>
+    <felix.cm.json.version>2.0.8</felix.cm.json.version>
     <osgi.feature.version>1.0.0</osgi.feature.version>
     <osgi.converter.version>1.0.9</osgi.converter.version>
     <osgi.promise.version>1.3.0</osgi.promise.version>
     <osgi.function.version>1.2.0</osgi.function.version>
     <parsson.version>1.1.9</parsson.version>
-    <gogo.runtime.version>1.1.6</gogo.runtime.version>
+    <gogo.runtime.version>1.2.0</gogo.runtime.version>
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.jline.version>1.1.8</gogo.jline.version>
     <!-- Held back: Gogo does not accept JLine 4. -->
@@ -84,12 +84,13 @@
     <grpc.version>1.86.0</grpc.version>
     <!-- Held back: jetcd and gRPC are generated for 3.25, and bring it into the programs that use e2db. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <!-- Held back: jetcd needs vertx-grpc, which uses internals of Vert.x and could not be had for 5.2. -->
-    <vertx.version>5.1.10</vertx.version>
+    <!-- jetcd needs vertx-grpc, which uses internals of Vert.x. The two must have the same minor version. -->
+    <vertx.version>5.2.5</vertx.version>
+    <vertx.grpc.version>5.2.4</vertx.grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <gson.version>2.15.0</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -99,28 +100,28 @@
     <commons.io.version>2.22.0</commons.io.version>
     <commons.lang.version>3.22.0</commons.lang.version>
     <zstd.version>1.6.0-3</zstd.version>
-    <!-- Held back: url-connection-client could not be had in a later version. -->
-    <aws.version>2.61.5</aws.version>
+    <aws.version>2.61.10</aws.version>
     <!-- Held back: no later version could be had. The SDK's core accepts clients that are older than itself. -->
-    <aws.imds.version>2.42.2</aws.imds.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <aws.imds.version>2.55.12</aws.imds.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
     <prometheus.version>1.10.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
 
-    <junit.version>5.13.4</junit.version>
+    <!-- Held back: plugins and programs with e2db use the contracts and @WithEtcd with JUnit 5. -->
+    <junit.version>5.14.5</junit.version>
     <jmh.version>1.37</jmh.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
     <paxexam.version>4.14.0</paxexam.version>
 
-    <surefire.version>3.5.3</surefire.version>
-    <bnd.version>7.3.0</bnd.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
+    <surefire.version>3.7.0</surefire.version>
+    <bnd.version>7.5.0</bnd.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
   </properties>
 
   <dependencyManagement>
@@ -199,6 +200,7 @@
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId><version>${vertx.grpc.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons.codec.version}</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons.io.version}</version></dependency>
@@ -251,20 +253,20 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
-        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.3</version></plugin>
-        <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
-        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version></plugin>
+        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version></plugin>
         <plugin><groupId>de.dentrassi.maven</groupId><artifactId>rpm</artifactId><version>1.13.0</version></plugin>
-        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>biz.aQute.bnd</groupId>
@@ -314,7 +316,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>build-environment</id>
@@ -330,7 +332,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.0</version>
+        <version>3.16.0</version>
         <configuration>
           <release>${maven.compiler.release}</release>
           <parameters>true</parameters>
@@ -347,7 +349,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat><version>${googlejavaformat.version}</version></googleJavaFormat>

@@ -109,7 +109,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <configuration><skipSource>${e2d.internal}</skipSource></configuration>
             <executions>
               <execution><goals><goal>jar-no-fork</goal></goals></execution>
@@ -117,7 +117,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <skip>${e2d.internal}</skip>
               <excludePackageNames>*.internal,*.internal.*</excludePackageNames>

@@ -18,7 +18,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId><version>5.1.2</version></dependency>
+    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>

@@ -20,12 +20,12 @@
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <osgi.metatype.version>1.4.1</osgi.metatype.version>
-    <junit.version>5.13.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <logback.version>1.6.10</logback.version>
-    <bnd.version>7.3.0</bnd.version>
-    <compiler.version>3.14.0</compiler.version>
-    <resources.version>3.3.1</resources.version>
-    <surefire.version>3.5.3</surefire.version>
+    <bnd.version>7.5.0</bnd.version>
+    <compiler.version>3.16.0</compiler.version>
+    <resources.version>3.5.0</resources.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
