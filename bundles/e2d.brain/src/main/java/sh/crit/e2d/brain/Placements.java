@@ -59,19 +59,17 @@ public final class Placements {
     seen.state().placements().forEach(p -> known.put(key(p), p));
     seen.peers().sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
-        .forEach(
-            s ->
-                machineOf(s)
-                    .ifPresent(
-                        id ->
-                            known.compute(
+        .forEach(s ->
+            machineOf(s)
+                .ifPresent(id ->
+                    known.compute(
+                        id,
+                        (any, before) ->
+                            new Placement(
+                                s.info().instance(),
+                                memberOf(s).orElse(before == null ? 0L : before.memberId()),
                                 id,
-                                (any, before) ->
-                                    new Placement(
-                                        s.info().instance(),
-                                        memberOf(s).orElse(before == null ? 0L : before.memberId()),
-                                        id,
-                                        false))));
+                                false))));
     return known.values().stream()
         .filter(this::matters)
         .map(p -> new Placement(p.instance(), p.memberId(), p.machine(), isGone(p)))
@@ -156,13 +154,12 @@ public final class Placements {
   /** Earlier versions do not tell their machine. The address of a silent node may be reused. */
   private Optional<String> machineOf(PeerSighting sighting) {
     return announced(sighting.info())
-        .or(
-            () ->
-                seen.peers()
-                    .platform()
-                    .at(sighting.info().gossip())
-                    .filter(any -> sighting.heardNanos() >= presentSince)
-                    .map(CloudMachine::id));
+        .or(() ->
+            seen.peers()
+                .platform()
+                .at(sighting.info().gossip())
+                .filter(any -> sighting.heardNanos() >= presentSince)
+                .map(CloudMachine::id));
   }
 
   /** A node that joins is a member before it can tell, and may be killed in between. */

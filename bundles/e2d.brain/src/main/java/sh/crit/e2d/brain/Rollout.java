@@ -193,10 +193,9 @@ public record Rollout(
         .sorted(Comparator.comparing(serving::contains))
         .flatMap(name -> flaw(name, pod).map(flaw -> name + " " + flaw).stream())
         .findFirst()
-        .or(
-            () ->
-                Optional.of("a cluster of two voters loses its quorum if one stops")
-                    .filter(any -> voters().count() == 2));
+        .or(() ->
+            Optional.of("a cluster of two voters loses its quorum if one stops")
+                .filter(any -> voters().count() == 2));
   }
 
   /** Why the cluster cannot rely on the named node while the pod is away. */
@@ -222,10 +221,9 @@ public record Rollout(
         .filter(other -> !other.equals(away.name()))
         .findFirst()
         .map(other -> "cannot reach " + other + ", whose old address may still be in DNS")
-        .or(
-            () ->
-                Optional.of("must be stable for " + SETTLING.toSeconds() + " s")
-                    .filter(any -> !hasLasted(pod.get(), SETTLING)));
+        .or(() ->
+            Optional.of("must be stable for " + SETTLING.toSeconds() + " s")
+                .filter(any -> !hasLasted(pod.get(), SETTLING)));
   }
 
   private boolean hasLasted(Pod pod, Duration time) {

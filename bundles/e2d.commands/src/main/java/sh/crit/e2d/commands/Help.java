@@ -26,12 +26,11 @@ public final class Help {
       row(sections.get(section), command.name(), 15, command.summary());
       catalog
           .aliases()
-          .forEach(
-              (alias, name) -> {
-                if (name.equals(command.name())) {
-                  row(sections.get(section), alias, 15, catalog.summary(alias));
-                }
-              });
+          .forEach((alias, name) -> {
+            if (name.equals(command.name())) {
+              row(sections.get(section), alias, 15, catalog.summary(alias));
+            }
+          });
     }
     return String.join("", sections.values()).stripLeading();
   }

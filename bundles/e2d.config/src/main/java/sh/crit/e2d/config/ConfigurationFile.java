@@ -85,12 +85,11 @@ public final class ConfigurationFile implements Call.Editor {
   private static String question(ConfigurationSource source, List<SettingChange> changes) {
     return TextLayout.clean(
         changes.stream()
-            .map(
-                change ->
-                    change
-                        .text()
-                        .map(text -> "set " + change + " to " + text)
-                        .orElse("unset " + change))
+            .map(change ->
+                change
+                    .text()
+                    .map(text -> "set " + change + " to " + text)
+                    .orElse("unset " + change))
             .collect(Collectors.joining(", ", "In " + source.label() + ", ", "?")));
   }
 

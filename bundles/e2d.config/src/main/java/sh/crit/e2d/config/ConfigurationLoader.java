@@ -233,10 +233,8 @@ public final class ConfigurationLoader {
     boolean usable =
         Stream.concat(ofSource.errors().stream(), found.errors().stream())
             .map(problem -> problem.origin().key())
-            .noneMatch(
-                key ->
-                    key.equals(Keys.DATA_DIR.fullName())
-                        || Keys.DATA_DIR.variables().contains(key));
+            .noneMatch(key ->
+                key.equals(Keys.DATA_DIR.fullName()) || Keys.DATA_DIR.variables().contains(key));
     return usable ? Optional.of(dataDir) : Optional.empty();
   }
 

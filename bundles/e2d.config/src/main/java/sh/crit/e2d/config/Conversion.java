@@ -38,17 +38,16 @@ public record Conversion(String document, List<ConfigurationProblem> warnings) {
     for (Key<?> key : Keys.all()) {
       Optional.ofNullable(loaded.origins().get(key))
           .filter(origin -> origin.line() > 0 && ADDED.contains(key))
-          .ifPresent(
-              origin ->
-                  deprecated.add(
-                      new ConfigurationProblem(
-                          ErrorCode.BAD_CONFIGURATION,
-                          origin,
-                          "is deprecated; "
-                              + SchemaVersion.NEWEST.apiVersion()
-                              + " calls it "
-                              + key.fullName()
-                              + ", and e2d config convert updates the file")));
+          .ifPresent(origin ->
+              deprecated.add(
+                  new ConfigurationProblem(
+                      ErrorCode.BAD_CONFIGURATION,
+                      origin,
+                      "is deprecated; "
+                          + SchemaVersion.NEWEST.apiVersion()
+                          + " calls it "
+                          + key.fullName()
+                          + ", and e2d config convert updates the file")));
     }
     return deprecated;
   }

@@ -116,16 +116,11 @@ public final class PluginSettings {
       }
       all().stream()
           .filter(other -> known.isPresent() && other.pid().equals(known.get().pid()))
-          .filter(
-              other ->
-                  other.required()
-                      && other.fallback().isEmpty()
-                      && !values.containsKey(other.name()))
-          .forEach(
-              other ->
-                  warnings.putIfAbsent(
-                      other.name(),
-                      problem(pair, other.name(), "is required by its plugin; set it")));
+          .filter(other ->
+              other.required() && other.fallback().isEmpty() && !values.containsKey(other.name()))
+          .forEach(other ->
+              warnings.putIfAbsent(
+                  other.name(), problem(pair, other.name(), "is required by its plugin; set it")));
     }
     return List.copyOf(warnings.values());
   }
@@ -148,16 +143,13 @@ public final class PluginSettings {
     Map<String, Map<String, Object>> all = new TreeMap<>();
     configuration
         .get(Keys.PLUGIN_SETTINGS)
-        .forEach(
-            (name, text) ->
-                find(name)
-                    .ifPresent(
-                        setting ->
-                            valid(setting, text)
-                                .ifPresent(
-                                    value ->
-                                        all.computeIfAbsent(setting.pid(), pid -> new TreeMap<>())
-                                            .put(setting.id(), value))));
+        .forEach((name, text) ->
+            find(name)
+                .ifPresent(setting ->
+                    valid(setting, text)
+                        .ifPresent(value ->
+                            all.computeIfAbsent(setting.pid(), pid -> new TreeMap<>())
+                                .put(setting.id(), value))));
     return all;
   }
 

@@ -124,9 +124,8 @@ public final class Preflight {
       Stream<ConfigurationProblem> noted =
           problems.stream()
               .filter(tolerated)
-              .map(
-                  each ->
-                      new ConfigurationProblem(each.code(), each.origin(), each.message() + note));
+              .map(each ->
+                  new ConfigurationProblem(each.code(), each.origin(), each.message() + note));
       return new Report(
           problems.stream().filter(tolerated.negate()).toList(),
           Stream.concat(noted, warnings.stream()).toList());

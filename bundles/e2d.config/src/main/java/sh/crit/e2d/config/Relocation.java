@@ -127,13 +127,12 @@ public final class Relocation {
     otherStores(draft, notes);
     etcd(draft, notes);
     Set<String> files = new TreeSet<>();
-    Exporter.FILES.forEach(
-        (key, name) -> {
-          if (draft.has(key)) {
-            files.add(name);
-            draft.set(key, Exporter.text(place.pki().resolve(name)));
-          }
-        });
+    Exporter.FILES.forEach((key, name) -> {
+      if (draft.has(key)) {
+        files.add(name);
+        draft.set(key, Exporter.text(place.pki().resolve(name)));
+      }
+    });
     String comments = unusedS3(draft, place.store(), notes);
     return new Moved(new DocumentWriter().write(draft) + comments, files, notes);
   }
@@ -259,12 +258,11 @@ public final class Relocation {
     old.pairs(Keys.ETCD_FLAGS).stream()
         .flatMap(flags -> flags.pairs().stream())
         .filter(flag -> flag.value().text().contains("/"))
-        .forEach(
-            flag ->
-                notes.add(
-                    "check "
-                        + flag.name()
-                        + " in etcd.flags: it may refer to a file or address of the old machine"));
+        .forEach(flag ->
+            notes.add(
+                "check "
+                    + flag.name()
+                    + " in etcd.flags: it may refer to a file or address of the old machine"));
   }
 
   private String text(Key<?> key) {

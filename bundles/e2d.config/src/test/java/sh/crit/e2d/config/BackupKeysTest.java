@@ -15,10 +15,10 @@ import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 class BackupKeysTest {
   private static String file(String keys) {
     return """
-        apiVersion: e2d.crit.sh/v1beta1
-        tls: {caCert: /etc/hostname, caKey: /etc/hostname}
-        snapshot: {file: /b/k, %s}
-        """
+    apiVersion: e2d.crit.sh/v1beta1
+    tls: {caCert: /etc/hostname, caKey: /etc/hostname}
+    snapshot: {file: /b/k, %s}
+    """
         .formatted(keys);
   }
 

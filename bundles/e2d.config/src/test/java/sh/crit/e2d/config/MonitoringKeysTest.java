@@ -19,15 +19,15 @@ class MonitoringKeysTest {
       delimiter = '|',
       textBlock =
           """
-      {}                          | :0             | 127.0.0.1:7979
-      {gossip: "127.0.0.2:7980"}  | :0             | 127.0.0.2:7979
-      {gossip: ":7979"}           | :0             | 127.0.0.1:7978
-      {web: "10.9.8.7"}           | 10.9.8.7:7981  | 127.0.0.1:7979
-      {web: 9000}                 | 0.0.0.0:9000   | ''
-      {web: "127.0.0.1"}          | 127.0.0.1:7981 | ''
-      {web: Off}                  | :0             | ''
-      {web: false}                | :0             | ''
-      """)
+          {}                          | :0             | 127.0.0.1:7979
+          {gossip: "127.0.0.2:7980"}  | :0             | 127.0.0.2:7979
+          {gossip: ":7979"}           | :0             | 127.0.0.1:7978
+          {web: "10.9.8.7"}           | 10.9.8.7:7981  | 127.0.0.1:7979
+          {web: 9000}                 | 0.0.0.0:9000   | ''
+          {web: "127.0.0.1"}          | 127.0.0.1:7981 | ''
+          {web: Off}                  | :0             | ''
+          {web: false}                | :0             | ''
+          """)
   void thePageIsOnLoopbackUnlessItIsOff(String listen, String configured, String loopback) {
     Map<String, Object> web =
         ConfigAdminProperties.of(Loading.valid(VERSION + "listen: " + listen))
@@ -56,14 +56,14 @@ class MonitoringKeysTest {
       delimiter = '|',
       textBlock =
           """
-      alerts: {webhook: hooks.slack.com/hush}    | is not a URL
-      alerts: {webhook: "https://a b/hush"}      | is not a URL
-      alerts: {webhook: "ftp://a/hush"}          | is not a URL
-      alerts: {webhook: ["https://a/hush"]}      | alerts.webhook
-      alerts: {webhok: "https://a/hush"}         | webhook
-      alerts: {format: teams}                    | write json, slack or alertmanager
-      listen: {page: ":7982"}                    | is served with TLS only; set tls.caCert
-      """)
+          alerts: {webhook: hooks.slack.com/hush}    | is not a URL
+          alerts: {webhook: "https://a b/hush"}      | is not a URL
+          alerts: {webhook: "ftp://a/hush"}          | is not a URL
+          alerts: {webhook: ["https://a/hush"]}      | alerts.webhook
+          alerts: {webhok: "https://a/hush"}         | webhook
+          alerts: {format: teams}                    | write json, slack or alertmanager
+          listen: {page: ":7982"}                    | is served with TLS only; set tls.caCert
+          """)
   void mistakesAreToldWithoutTheSecret(String yaml, String words) {
     String problems = Loading.problems(VERSION + yaml, Map.of()).toString();
 

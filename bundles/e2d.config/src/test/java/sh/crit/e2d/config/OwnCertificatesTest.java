@@ -159,11 +159,10 @@ class OwnCertificatesTest {
             "another certificate",
             "a=" + dataDir + "/e2d/pki/peer.crt",
             "another certificate")
-        .forEach(
-            (wrong, words) -> {
-              String problems = Loading.problems(yaml(""), Map.of("E2D_CLIENTS", wrong)).toString();
-              assertTrue(problems.contains(words), wrong + problems);
-            });
+        .forEach((wrong, words) -> {
+          String problems = Loading.problems(yaml(""), Map.of("E2D_CLIENTS", wrong)).toString();
+          assertTrue(problems.contains(words), wrong + problems);
+        });
   }
 
   @Test

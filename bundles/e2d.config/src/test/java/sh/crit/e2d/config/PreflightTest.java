@@ -264,17 +264,16 @@ class PreflightTest {
             "is a directory",
             directory.resolve("gone"),
             "does not exist");
-    wrong.forEach(
-        (path, what) ->
-            assertEquals(
-                List.of(
-                    IN
-                        + "6: etcd.binary: "
-                        + path
-                        + " "
-                        + what
-                        + "; write the path of an etcd that this user can execute"),
-                problems(yaml() + "etcd: {binary: " + path + "}\n")));
+    wrong.forEach((path, what) ->
+        assertEquals(
+            List.of(
+                IN
+                    + "6: etcd.binary: "
+                    + path
+                    + " "
+                    + what
+                    + "; write the path of an etcd that this user can execute"),
+            problems(yaml() + "etcd: {binary: " + path + "}\n")));
     assertEquals(
         ErrorCode.ETCD_MISSING,
         assertThrows(E2dException.class, check(yaml() + "etcd: {binary: " + plain + "}")::require)

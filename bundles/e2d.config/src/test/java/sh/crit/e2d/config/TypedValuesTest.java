@@ -82,13 +82,12 @@ class TypedValuesTest {
   void ofAPasswordInAVariableOnlyTheQuotesAroundItGo() {
     Map<String, String> typed =
         Map.of("'it is'", "it is", "\"a'b\"", "a'b", "ends'", "ends'", " spaces ", " spaces ");
-    typed.forEach(
-        (text, password) ->
-            assertEquals(
-                password,
-                Loading.loaded("", Map.of("E2D_ETCD_USER", "root", "E2D_ETCD_PASSWORD", text))
-                    .configuration()
-                    .get(Keys.ETCD_PASSWORD)));
+    typed.forEach((text, password) ->
+        assertEquals(
+            password,
+            Loading.loaded("", Map.of("E2D_ETCD_USER", "root", "E2D_ETCD_PASSWORD", text))
+                .configuration()
+                .get(Keys.ETCD_PASSWORD)));
   }
 
   @ParameterizedTest

@@ -80,11 +80,10 @@ public interface E2db extends AutoCloseable {
 
   /** As {@link #transact}, without a result. */
   default <X extends Exception> void execute(Transaction.Action<X> action) throws X {
-    transact(
-        transaction -> {
-          action.run(transaction);
-          return null;
-        });
+    transact(transaction -> {
+      action.run(transaction);
+      return null;
+    });
   }
 
   /**

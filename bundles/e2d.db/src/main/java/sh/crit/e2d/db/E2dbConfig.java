@@ -181,11 +181,10 @@ public record E2dbConfig(
 
   /** Returns a copy with another namespace. */
   public E2dbConfig withNamespace(String name) {
-    return with(
-        copy -> {
-          copy.namespace = name;
-          copy.passing = false;
-        });
+    return with(copy -> {
+      copy.namespace = name;
+      copy.passing = false;
+    });
   }
 
   /**
@@ -193,11 +192,10 @@ public record E2dbConfig(
    * only describes the running cluster.
    */
   public E2dbConfig withPassingNamespace(String name) {
-    return with(
-        copy -> {
-          copy.namespace = name;
-          copy.passing = true;
-        });
+    return with(copy -> {
+      copy.namespace = name;
+      copy.passing = true;
+    });
   }
 
   /** Returns a copy with these files for {@code https://}; null for none. */
@@ -217,11 +215,10 @@ public record E2dbConfig(
 
   /** Returns a copy with the limits with which etcd was started. */
   public E2dbConfig withLimits(int operations, int bytes) {
-    return with(
-        copy -> {
-          copy.operationLimit = operations;
-          copy.byteLimit = bytes;
-        });
+    return with(copy -> {
+      copy.operationLimit = operations;
+      copy.byteLimit = bytes;
+    });
   }
 
   /** Returns a copy with another codec. */

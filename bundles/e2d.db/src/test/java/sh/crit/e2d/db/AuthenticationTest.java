@@ -73,11 +73,10 @@ class AuthenticationTest {
             Live<Row> live = rows.live(new Row(1, ""));
             HeldLock lock = db.locks().acquire("lock", LONG).orElseThrow()) {
           assertEquals(rows.all().size(), watch.next(LONG).orElseThrow().list().size());
-          db.execute(
-              tx -> {
-                tx.holding(lock);
-                tx.in(rows).update(new Row(1, "changed"));
-              });
+          db.execute(tx -> {
+            tx.holding(lock);
+            tx.in(rows).update(new Row(1, "changed"));
+          });
           await().atMost(LONG).until(() -> live.get().text().equals("changed"));
         }
       }

@@ -67,25 +67,23 @@ class EdgeCasesTest {
     refused(
         Reason.NOT_UNIQUE,
         () ->
-            db.execute(
-                tx -> {
-                  tx.in(people).update(new Person(ann.id(), ann.email(), "Anna"));
-                  tx.in(people).insert(thief);
-                }));
+            db.execute(tx -> {
+              tx.in(people).update(new Person(ann.id(), ann.email(), "Anna"));
+              tx.in(people).insert(thief);
+            }));
     assertEquals(List.of(ann), people.all());
   }
 
   @Test
   void aTableThatWasOpenedTwiceIsOneInATransaction() {
     E2dbTable<Person> again = db.table(Person.class);
-    db.execute(
-        tx -> {
-          Person ann = tx.in(people).insert(new Person(0, "ann@example.org", "Ann"));
-          assertEquals(ann, tx.in(again).get(ann.id()).orElseThrow());
-          Person bob = tx.in(again).insert(new Person(0, "bob@example.org", "Bob"));
-          assertEquals(2, bob.id());
-          tx.in(again).update(new Person(ann.id(), ann.email(), "Anna"));
-        });
+    db.execute(tx -> {
+      Person ann = tx.in(people).insert(new Person(0, "ann@example.org", "Ann"));
+      assertEquals(ann, tx.in(again).get(ann.id()).orElseThrow());
+      Person bob = tx.in(again).insert(new Person(0, "bob@example.org", "Bob"));
+      assertEquals(2, bob.id());
+      tx.in(again).update(new Person(ann.id(), ann.email(), "Anna"));
+    });
     assertEquals(List.of("Anna", "Bob"), people.all().stream().map(Person::name).toList());
     // Each has its own cached sequence.
     assertEquals(3, again.insert(new Person(0, "cid@example.org", "Cid")).id());
@@ -186,10 +184,8 @@ class EdgeCasesTest {
             new Reading("a", 1.0, null, List.of("\uD83D"), null), "Reading.notes",
             new Reading("a", 1.0, null, null, Map.of("\uD83D", "v")), "Reading.more",
             new Reading("\uD83D", 1.0, null, null, null), "Reading.id");
-    bad.forEach(
-        (reading, field) ->
-            assertEquals(
-                field, refused(Reason.BAD_VALUE, () -> readings.insert(reading)).subject()));
+    bad.forEach((reading, field) ->
+        assertEquals(field, refused(Reason.BAD_VALUE, () -> readings.insert(reading)).subject()));
     Reading good =
         new Reading(
             "\uD83D\uDE00",

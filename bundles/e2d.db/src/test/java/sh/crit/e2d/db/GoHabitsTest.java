@@ -73,11 +73,10 @@ class GoHabitsTest {
     assertEquals(List.of(), notes.find(Note::text, "old"));
     assertEquals(601, notes.insert(new Note(0, "new")).id());
 
-    db.execute(
-        tx -> {
-          assertEquals(1, notes.deleteAll());
-          notes.insert(new Note(0, "newer"));
-        });
+    db.execute(tx -> {
+      assertEquals(1, notes.deleteAll());
+      notes.insert(new Note(0, "newer"));
+    });
     assertEquals(List.of(new Note(602, "newer")), notes.all());
   }
 
@@ -120,11 +119,10 @@ class GoHabitsTest {
             "Order.amount: ", new Order(1, "n", 0, one, day, ""),
             "Order.parts: ", new Order(1, "n", 1, List.of(), day, ""),
             "Order.time: ", new Order(1, "n", 1, one, Duration.ZERO, ""))
-        .forEach(
-            (begin, row) -> {
-              String why = refused(Reason.BAD_VALUE, () -> orders.insert(row));
-              assertTrue(why.startsWith(begin), why);
-            });
+        .forEach((begin, row) -> {
+          String why = refused(Reason.BAD_VALUE, () -> orders.insert(row));
+          assertTrue(why.startsWith(begin), why);
+        });
   }
 
   @Test

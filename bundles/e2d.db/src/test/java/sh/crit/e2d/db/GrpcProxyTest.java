@@ -127,14 +127,13 @@ class GrpcProxyTest {
       }
       EtcdBackup backup = EtcdBackup.of(etcd);
       direct.table(Score.class).update(new Score(1, 1000));
-      db.execute(
-          tx -> {
-            tx.in(scores).query().delete();
-            if (attempts.incrementAndGet() == 1) {
-              outage.accept(backup);
-              awaitProxy();
-            }
-          });
+      db.execute(tx -> {
+        tx.in(scores).query().delete();
+        if (attempts.incrementAndGet() == 1) {
+          outage.accept(backup);
+          awaitProxy();
+        }
+      });
       assertEquals(List.of(), scores.find(Score::rank, 1));
       assertEquals(0, db.reindex(scores));
     }

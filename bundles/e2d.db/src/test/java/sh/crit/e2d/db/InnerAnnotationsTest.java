@@ -191,11 +191,9 @@ class InnerAnnotationsTest {
     db.table(PlainOrder.class).insert(new PlainOrder(1, Optional.of(new Digits("4"))));
 
     List<String> warnings =
-        LoggedWarnings.of(
-            () ->
-                assertEquals(
-                    List.of(new Order(1, Optional.of(new Card("4")))),
-                    db.table(Order.class).all()));
+        LoggedWarnings.of(() ->
+            assertEquals(
+                List.of(new Order(1, Optional.of(new Card("4")))), db.table(Order.class).all()));
 
     assertEquals(1, warnings.size(), warnings::toString);
     assertTrue(warnings.get(0).startsWith("Order.card: Card has @Encrypted"), warnings::toString);

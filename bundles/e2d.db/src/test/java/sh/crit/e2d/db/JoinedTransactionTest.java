@@ -38,13 +38,12 @@ class JoinedTransactionTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            db.execute(
-                tx -> {
-                  accounts.update(new Account("ann", 5));
-                  assertEquals(5, tx.in(accounts).get("ann").orElseThrow().balance());
-                  assertEquals(5, accounts.get("ann").orElseThrow().balance());
-                  throw new IllegalStateException("the work fails");
-                }));
+            db.execute(tx -> {
+              accounts.update(new Account("ann", 5));
+              assertEquals(5, tx.in(accounts).get("ann").orElseThrow().balance());
+              assertEquals(5, accounts.get("ann").orElseThrow().balance());
+              throw new IllegalStateException("the work fails");
+            }));
     assertEquals(10, accounts.get("ann").orElseThrow().balance());
   }
 
@@ -83,62 +82,56 @@ class JoinedTransactionTest {
 
   @Test
   void anotherThreadDoesNotJoin() {
-    db.execute(
-        tx -> {
-          tx.in(accounts).insert(new Account("bob", 1));
-          assertTrue(CompletableFuture.supplyAsync(() -> accounts.get("bob")).join().isEmpty());
-        });
+    db.execute(tx -> {
+      tx.in(accounts).insert(new Account("bob", 1));
+      assertTrue(CompletableFuture.supplyAsync(() -> accounts.get("bob")).join().isEmpty());
+    });
     assertEquals(2, accounts.count());
   }
 
   @Test
   void transactionsInsideOfOneAreAPartOfIt() {
-    db.execute(
-        tx -> {
-          db.execute(inner -> inner.in(accounts).insert(new Account("bob", 1)));
-          assertEquals(2, tx.in(accounts).count());
-        });
+    db.execute(tx -> {
+      db.execute(inner -> inner.in(accounts).insert(new Account("bob", 1)));
+      assertEquals(2, tx.in(accounts).count());
+    });
     assertEquals(2, accounts.count());
 
     E2dbException refusal =
         assertThrows(
             E2dbException.class,
             () ->
-                db.execute(
-                    tx -> {
-                      tx.in(accounts).insert(new Account("cid", 1));
-                      assertThrows(
-                          IllegalStateException.class,
-                          () ->
-                              db.execute(
-                                  inner -> {
-                                    throw new IllegalStateException("half");
-                                  }));
-                    }));
+                db.execute(tx -> {
+                  tx.in(accounts).insert(new Account("cid", 1));
+                  assertThrows(
+                      IllegalStateException.class,
+                      () ->
+                          db.execute(inner -> {
+                            throw new IllegalStateException("half");
+                          }));
+                }));
     assertEquals(Reason.BAD_QUERY, refusal.reason());
     assertEquals(2, accounts.count());
   }
 
   @Test
   void whatCannotJoinIsRefusedOrReadsOnly() {
-    db.execute(
-        tx -> {
-          assertThrows(E2dbException.class, accounts::bulk);
-          assertEquals(1, accounts.cache().count(accounts.query()));
-        });
+    db.execute(tx -> {
+      assertThrows(E2dbException.class, accounts::bulk);
+      assertEquals(1, accounts.cache().count(accounts.query()));
+    });
   }
 
   @Test
   void streamsAndPagesReadWhatTheTransactionHasWritten() {
-    db.execute(
-        tx -> {
-          accounts.insert(new Account("bob", 1));
-          accounts.insert(new Account("cid", 2));
-          assertEquals(13, accounts.query().stream().mapToLong(Account::balance).sum());
-          Page<Account> first = tx.in(accounts).query().page(2);
-          Page<Account> second = accounts.query().page(2, first.next().orElseThrow());
-          assertEquals("ann", first.rows().get(0).owner());
-          assertEquals(List.of(new Account("cid", 2)), second.rows());
-        });
+    db.execute(tx -> {
+      accounts.insert(new Account("bob", 1));
+      accounts.insert(new Account("cid", 2));
+      assertEquals(13, accounts.query().stream().mapToLong(Account::balance).sum());
+      Page<Account> first = tx.in(accounts).query().page(2);
+      Page<Account> second = accounts.query().page(2, first.next().orElseThrow());
+      assertEquals("ann", first.rows().get(0).owner());
+      assertEquals(List.of(new Account("cid", 2)), second.rows());
+    });
   }
 }

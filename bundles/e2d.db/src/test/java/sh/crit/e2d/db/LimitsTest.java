@@ -91,15 +91,14 @@ class LimitsTest {
     int from = found == 0 ? 1000 : -1;
     Query<Row> query = rows.where(Filter.between(Row::id, from, from + Math.max(found, 1) - 1));
     int[] runs = new int[1];
-    db.execute(
-        tx -> {
-          assertEquals(found, count ? query.count() : query.list().size());
-          // The second table's description takes a compare too.
-          IntStream.range(1, inserts).forEach(i -> tx.in(items).insert(new Item(i)));
-          if (++runs[0] == 1 && found > 0) {
-            apart(() -> rows.update(new Row(-1, 0, 0, "changed")));
-          }
-        });
+    db.execute(tx -> {
+      assertEquals(found, count ? query.count() : query.list().size());
+      // The second table's description takes a compare too.
+      IntStream.range(1, inserts).forEach(i -> tx.in(items).insert(new Item(i)));
+      if (++runs[0] == 1 && found > 0) {
+        apart(() -> rows.update(new Row(-1, 0, 0, "changed")));
+      }
+    });
     assertEquals(found > 0 ? 2 : 1, runs[0]);
     assertEquals(inserts - 1, items.count());
   }
@@ -158,12 +157,11 @@ class LimitsTest {
     fill(3000);
     Set<Integer> seen = new HashSet<>();
     try (Stream<Row> stream = rows.query().stream()) {
-      stream.forEach(
-          row -> {
-            if (seen.add(row.id()) && seen.size() == 1) {
-              rows.delete(2999);
-            }
-          });
+      stream.forEach(row -> {
+        if (seen.add(row.id()) && seen.size() == 1) {
+          rows.delete(2999);
+        }
+      });
     }
     assertEquals(3000, seen.size());
     assertEquals(2999, rows.all().size());
@@ -210,17 +208,16 @@ class LimitsTest {
     for (boolean comes : new boolean[] {true, false}) {
       int[] runs = new int[1];
       long[] sums = new long[1];
-      db.execute(
-          tx -> {
-            runs[0]++;
-            sums[0] = tx.in(rows).where(Filter.ge(Row::id, 5)).list().size();
-            if (runs[0] == 1 && comes) {
-              apart(() -> rows.insert(row(21)));
-            } else if (runs[0] == 1) {
-              apart(() -> rows.delete(21));
-            }
-            tx.in(rows).upsert(new Row(0, 0, 0, "sum " + sums[0]));
-          });
+      db.execute(tx -> {
+        runs[0]++;
+        sums[0] = tx.in(rows).where(Filter.ge(Row::id, 5)).list().size();
+        if (runs[0] == 1 && comes) {
+          apart(() -> rows.insert(row(21)));
+        } else if (runs[0] == 1) {
+          apart(() -> rows.delete(21));
+        }
+        tx.in(rows).upsert(new Row(0, 0, 0, "sum " + sums[0]));
+      });
       assertEquals(2, runs[0], "runs");
       assertEquals(comes ? 16 : 15, sums[0]);
     }
@@ -230,14 +227,13 @@ class LimitsTest {
   void theFirstRowDependsOnNoLaterOnes() {
     fill(200);
     int[] runs = new int[1];
-    db.execute(
-        tx -> {
-          runs[0]++;
-          tx.in(rows).delete(0);
-          tx.in(rows).insert(new Row(300, 1, 1, "new"));
-          assertEquals(1, tx.in(rows).query().first().orElseThrow().id());
-          apart(() -> rows.update(new Row(150, 9, 9, "outside " + runs[0])));
-        });
+    db.execute(tx -> {
+      runs[0]++;
+      tx.in(rows).delete(0);
+      tx.in(rows).insert(new Row(300, 1, 1, "new"));
+      assertEquals(1, tx.in(rows).query().first().orElseThrow().id());
+      apart(() -> rows.update(new Row(150, 9, 9, "outside " + runs[0])));
+    });
     assertEquals(1, runs[0]);
     assertEquals(300, rows.query().reverse().first().orElseThrow().id());
   }
@@ -252,12 +248,11 @@ class LimitsTest {
               try (E2db other = E2db.connect(config.withRetries(2))) {
                 E2dbTable<Row> table = other.table(Row.class);
                 table.insert(row(1));
-                other.execute(
-                    tx -> {
-                      Row now = tx.in(table).get(1).orElseThrow();
-                      apart(() -> table.update(new Row(1, now.group() + 1, 0, "outside")));
-                      tx.in(table).update(new Row(1, 0, 0, "inside"));
-                    });
+                other.execute(tx -> {
+                  Row now = tx.in(table).get(1).orElseThrow();
+                  apart(() -> table.update(new Row(1, now.group() + 1, 0, "outside")));
+                  tx.in(table).update(new Row(1, 0, 0, "inside"));
+                });
               }
             });
     assertTrue(refusal.getMessage().contains("attempted 3 times"), refusal::getMessage);

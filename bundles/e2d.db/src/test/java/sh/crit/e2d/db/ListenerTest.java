@@ -34,11 +34,10 @@ class ListenerTest {
     space = config;
     db =
         E2db.connect(
-            config.withListener(
-                call -> {
-                  calls.add(call);
-                  threads.add(Thread.currentThread());
-                }));
+            config.withListener(call -> {
+              calls.add(call);
+              threads.add(Thread.currentThread());
+            }));
     jobs = db.table(Job.class);
   }
 
@@ -51,14 +50,13 @@ class ListenerTest {
   private List<String> told() {
     List<String> texts =
         calls.stream()
-            .map(
-                call ->
-                    "%s %s %d %s"
-                        .formatted(
-                            call.kind(),
-                            call.table(),
-                            call.attempts(),
-                            call.rows().isPresent() ? call.rows().getAsLong() : "?"))
+            .map(call ->
+                "%s %s %d %s"
+                    .formatted(
+                        call.kind(),
+                        call.table(),
+                        call.attempts(),
+                        call.rows().isPresent() ? call.rows().getAsLong() : "?"))
             .toList();
     calls.clear();
     return texts;
@@ -103,16 +101,15 @@ class ListenerTest {
     List<Integer> attempts = new ArrayList<>();
     try (E2db other = E2db.connect(space)) {
       E2dbTable<Job> theirs = other.table(Job.class);
-      db.execute(
-          tx -> {
-            attempts.add(1);
-            workers.upsert(new Worker("ann"));
-            Job job = tx.in(jobs).get(1).orElseThrow();
-            if (attempts.size() == 1) {
-              theirs.update(new Job(1, "theirs"));
-            }
-            jobs.update(new Job(1, job.state() + " and ours"));
-          });
+      db.execute(tx -> {
+        attempts.add(1);
+        workers.upsert(new Worker("ann"));
+        Job job = tx.in(jobs).get(1).orElseThrow();
+        if (attempts.size() == 1) {
+          theirs.update(new Job(1, "theirs"));
+        }
+        jobs.update(new Job(1, job.state() + " and ours"));
+      });
     }
     assertEquals(List.of("TRANSACTION job,worker 2 ?"), told());
     assertEquals("theirs and ours", jobs.get(1).orElseThrow().state());
@@ -127,10 +124,9 @@ class ListenerTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            db.execute(
-                tx -> {
-                  throw own;
-                }));
+            db.execute(tx -> {
+              throw own;
+            }));
     assertEquals(
         List.of(Optional.of(missing), Optional.of(own)),
         calls.stream().map(Call::failure).toList());

@@ -48,10 +48,9 @@ class LostUpdateTest {
     counters.insert(new Counter("a", 1, 0));
     IntStream.range(0, 40)
         .parallel()
-        .forEach(
-            i ->
-                counters.update(
-                    List.of("a", 1), now -> new Counter(now.group(), now.id(), now.value() + 1)));
+        .forEach(i ->
+            counters.update(
+                List.of("a", 1), now -> new Counter(now.group(), now.id(), now.value() + 1)));
 
     assertEquals(40, counters.get("a", 1).orElseThrow().value());
     refused(Reason.NOT_FOUND, () -> counters.update(List.of("a", 2), now -> now));
@@ -72,11 +71,10 @@ class LostUpdateTest {
     assertEquals(second, pages.get("home").orElseThrow());
     assertEquals(3, pages.update("home", now -> new Page("home", "3", now.version())).version());
     assertEquals(4, pages.upsert(new Page("home", "whatever it was", 0)).version());
-    db.execute(
-        tx -> {
-          tx.in(pages).update(new Page("home", "in", 4));
-          tx.in(pages).update(new Page("home", "one", 4));
-        });
+    db.execute(tx -> {
+      tx.in(pages).update(new Page("home", "in", 4));
+      tx.in(pages).update(new Page("home", "one", 4));
+    });
     assertEquals(5, pages.get("home").orElseThrow().version());
   }
 
@@ -84,13 +82,12 @@ class LostUpdateTest {
   void aTransactionMayChangeARowSeveralTimes() {
     E2dbTable<Page> pages = db.table(Page.class);
     pages.insert(new Page("home", "", 0));
-    db.execute(
-        tx -> {
-          pages.update("home", now -> new Page("home", now.text() + "a", now.version()));
-          Page changed = pages.get("home").orElseThrow();
-          pages.update(new Page("home", changed.text() + "b", changed.version()));
-          refused(Reason.CONFLICT, () -> pages.update(new Page("home", "", 7)));
-        });
+    db.execute(tx -> {
+      pages.update("home", now -> new Page("home", now.text() + "a", now.version()));
+      Page changed = pages.get("home").orElseThrow();
+      pages.update(new Page("home", changed.text() + "b", changed.version()));
+      refused(Reason.CONFLICT, () -> pages.update(new Page("home", "", 7)));
+    });
     assertEquals(new Page("home", "ab", 2), pages.get("home").orElseThrow());
   }
 

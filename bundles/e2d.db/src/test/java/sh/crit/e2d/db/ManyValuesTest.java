@@ -98,11 +98,10 @@ class ManyValuesTest {
     List<Runnable> reads = List.of(few::list, few::count, many::list, many::count);
     for (Runnable read : reads) {
       long before = requests();
-      db.execute(
-          tx -> {
-            read.run();
-            tx.in(rows).insert(row(1000 + reads.indexOf(read)));
-          });
+      db.execute(tx -> {
+        read.run();
+        tx.in(rows).insert(row(1000 + reads.indexOf(read)));
+      });
       assertEquals(2, requests() - before);
     }
   }
@@ -130,16 +129,15 @@ class ManyValuesTest {
   @Test
   void aTransactionMayReadMoreThanEtcdCompares() {
     int sum =
-        db.transact(
-            tx -> {
-              E2dbTable<Row> inside = tx.in(rows);
-              int found = 0;
-              for (int i = 0; i < 300; i++) {
-                found += inside.get(2 * i).orElseThrow().id();
-              }
-              inside.update(new Row(0, found, 0, "sum"));
-              return found;
-            });
+        db.transact(tx -> {
+          E2dbTable<Row> inside = tx.in(rows);
+          int found = 0;
+          for (int i = 0; i < 300; i++) {
+            found += inside.get(2 * i).orElseThrow().id();
+          }
+          inside.update(new Row(0, found, 0, "sum"));
+          return found;
+        });
     assertEquals(sum, rows.get(0).orElseThrow().group());
     // Most of these do not exist, and the few that do are deleted.
     assertEquals(20, rows.where(Filter.in(Row::id, numbers(580, 900))).delete());
@@ -152,16 +150,15 @@ class ManyValuesTest {
     for (String change : List.of("update", "delete", "insert")) {
       int[] runs = new int[1];
       int[] found = new int[1];
-      db.execute(
-          tx -> {
-            runs[0]++;
-            found[0] = tx.in(rows).where(Filter.in(Row::id, numbers(300, 601))).list().size();
-            if (runs[0] == 1) {
-              // In this thread it would join the transaction.
-              CompletableFuture.runAsync(() -> change(change)).join();
-            }
-            tx.in(rows).update(new Row(0, found[0], 0, "sum"));
-          });
+      db.execute(tx -> {
+        runs[0]++;
+        found[0] = tx.in(rows).where(Filter.in(Row::id, numbers(300, 601))).list().size();
+        if (runs[0] == 1) {
+          // In this thread it would join the transaction.
+          CompletableFuture.runAsync(() -> change(change)).join();
+        }
+        tx.in(rows).update(new Row(0, found[0], 0, "sum"));
+      });
       assertEquals(2, runs[0], change);
       assertEquals(rows.where(Filter.ge(Row::id, 300)).count(), found[0], change);
     }

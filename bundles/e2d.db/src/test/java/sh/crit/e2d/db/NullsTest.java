@@ -22,11 +22,10 @@ class NullsTest {
   private final Map<String, Executable> calls = new LinkedHashMap<>();
 
   private void refusedWith(Reason reason) {
-    calls.forEach(
-        (call, work) -> {
-          E2dbException refusal = assertThrows(E2dbException.class, work, call);
-          assertEquals(reason, refusal.reason(), () -> call + ": " + refusal);
-        });
+    calls.forEach((call, work) -> {
+      E2dbException refusal = assertThrows(E2dbException.class, work, call);
+      assertEquals(reason, refusal.reason(), () -> call + ": " + refusal);
+    });
     calls.clear();
   }
 

@@ -57,11 +57,10 @@ class OutcomeTest {
   }
 
   private static void add(E2db db, E2dbTable<Counter> counters) {
-    db.execute(
-        tx -> {
-          Counter now = tx.in(counters).get("n").orElseThrow();
-          tx.in(counters).update(new Counter("n", now.value() + 1));
-        });
+    db.execute(tx -> {
+      Counter now = tx.in(counters).get("n").orElseThrow();
+      tx.in(counters).update(new Counter("n", now.value() + 1));
+    });
   }
 
   @Test

@@ -44,11 +44,10 @@ class OutsideTransactionTest {
     E2dbTable<Account> accounts = db.table(Account.class);
     try (BulkWriter<Account> bulk = accounts.bulk()) {
       bulk.insert(new Account(1, 0));
-      db.execute(
-          tx -> {
-            refused(Reason.BAD_QUERY, () -> bulk.insert(new Account(2, 0)));
-            refused(Reason.BAD_QUERY, bulk::flush);
-          });
+      db.execute(tx -> {
+        refused(Reason.BAD_QUERY, () -> bulk.insert(new Account(2, 0)));
+        refused(Reason.BAD_QUERY, bulk::flush);
+      });
     }
     assertEquals(List.of(new Account(1, 0)), accounts.all());
   }
@@ -56,12 +55,11 @@ class OutsideTransactionTest {
   @Test
   void workOnWholeTablesIsRefused() {
     E2dbTable<Account> accounts = db.table(Account.class);
-    db.execute(
-        tx -> {
-          refused(Reason.BAD_QUERY, () -> db.drop("account"));
-          refused(Reason.BAD_QUERY, () -> db.reindex(accounts));
-          refused(Reason.BAD_QUERY, () -> db.rotate(accounts));
-        });
+    db.execute(tx -> {
+      refused(Reason.BAD_QUERY, () -> db.drop("account"));
+      refused(Reason.BAD_QUERY, () -> db.reindex(accounts));
+      refused(Reason.BAD_QUERY, () -> db.rotate(accounts));
+    });
     assertEquals(1, db.tables().size());
   }
 
@@ -69,11 +67,10 @@ class OutsideTransactionTest {
   void nothingIsReadAfterTheEnd() {
     E2dbTable<Account> accounts = db.table(Account.class);
     E2dbTable<Account> kept =
-        db.transact(
-            tx -> {
-              accounts.insert(new Account(1, 0));
-              return tx.in(accounts);
-            });
+        db.transact(tx -> {
+          accounts.insert(new Account(1, 0));
+          return tx.in(accounts);
+        });
     accounts.delete(1);
     refused(Reason.CLOSED, () -> kept.get(1));
   }
@@ -90,18 +87,17 @@ class OutsideTransactionTest {
   void otherThreadsTakeTurnsInIt() {
     E2dbTable<Account> accounts = db.table(Account.class);
     accounts.insert(new Account(1, 0));
-    db.execute(
-        tx -> {
-          Runnable add =
-              () -> {
-                for (int i = 0; i < 2000; i++) {
-                  tx.in(accounts).update(1, now -> new Account(1, now.balance() + 1));
-                }
-              };
-          CompletableFuture<Void> other = CompletableFuture.runAsync(add);
-          add.run();
-          other.join();
-        });
+    db.execute(tx -> {
+      Runnable add =
+          () -> {
+            for (int i = 0; i < 2000; i++) {
+              tx.in(accounts).update(1, now -> new Account(1, now.balance() + 1));
+            }
+          };
+      CompletableFuture<Void> other = CompletableFuture.runAsync(add);
+      add.run();
+      other.join();
+    });
     assertEquals(4000, accounts.get(1).orElseThrow().balance());
   }
 
@@ -112,13 +108,11 @@ class OutsideTransactionTest {
       assertEquals(List.of(), LoggedWarnings.of(() -> theirs.insert(new Account(1, 0))));
 
       List<String> warnings =
-          LoggedWarnings.of(
-              () ->
-                  db.execute(
-                      tx -> {
-                        theirs.insert(new Account(2, 0));
-                        theirs.insert(new Account(3, 0));
-                      }));
+          LoggedWarnings.of(() ->
+              db.execute(tx -> {
+                theirs.insert(new Account(2, 0));
+                theirs.insert(new Account(3, 0));
+              }));
 
       assertEquals(1, warnings.size(), warnings::toString);
       assertTrue(warnings.get(0).contains("another E2db"), warnings::toString);

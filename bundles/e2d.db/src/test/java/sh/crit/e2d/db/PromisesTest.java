@@ -243,43 +243,39 @@ class PromisesTest {
     refused(
         Reason.NOT_UNIQUE,
         () ->
-            db.execute(
-                tx -> {
-                  tx.in(users).insert(user("Dan", "Bonn", 1));
-                  tx.in(users).insert(user("Ann", "Bonn", 1));
-                }));
+            db.execute(tx -> {
+              tx.in(users).insert(user("Dan", "Bonn", 1));
+              tx.in(users).insert(user("Ann", "Bonn", 1));
+            }));
     assertEquals(3, users.count());
     assertThrows(
         java.io.IOException.class,
         () ->
-            db.execute(
-                tx -> {
-                  tx.in(users).insert(user("Dan", "Bonn", 1));
-                  throw new java.io.IOException("no");
-                }));
+            db.execute(tx -> {
+              tx.in(users).insert(user("Dan", "Bonn", 1));
+              throw new java.io.IOException("no");
+            }));
     assertEquals(3, users.count());
-    db.execute(
-        tx -> {
-          tx.in(users).insert(user("Dan", "Bonn", 1));
-          tx.in(users).insert(user("Eve", "Bonn", 1));
-        });
+    db.execute(tx -> {
+      tx.in(users).insert(user("Dan", "Bonn", 1));
+      tx.in(users).insert(user("Eve", "Bonn", 1));
+    });
     assertEquals(List.of("Dan", "Eve"), names(users.find(User::city, "Bonn")));
   }
 
   @Test
   void aTransactionDeletesAndSeesItsOwnChanges() {
     three();
-    db.execute(
-        tx -> {
-          E2dbTable<User> inside = tx.in(users);
-          inside.delete(1);
-          inside.insert(user("Ann", "Rome", 5));
-          assertEquals(List.of("Bob", "Ann"), names(inside.find(User::city, "Rome")));
-          assertEquals(List.of("Cid"), names(inside.find(User::city, "Oslo")));
-          assertEquals(3, inside.count());
-          assertEquals(2, inside.deleteBy(User::city, "Rome"));
-          assertEquals(1, inside.count());
-        });
+    db.execute(tx -> {
+      E2dbTable<User> inside = tx.in(users);
+      inside.delete(1);
+      inside.insert(user("Ann", "Rome", 5));
+      assertEquals(List.of("Bob", "Ann"), names(inside.find(User::city, "Rome")));
+      assertEquals(List.of("Cid"), names(inside.find(User::city, "Oslo")));
+      assertEquals(3, inside.count());
+      assertEquals(2, inside.deleteBy(User::city, "Rome"));
+      assertEquals(1, inside.count());
+    });
     assertEquals(List.of("Cid"), names(users.all()));
     users.insert(user("Ann", "Rome", 5));
   }
@@ -290,13 +286,11 @@ class PromisesTest {
     try {
       List<Future<R>> races =
           IntStream.range(0, 8)
-              .mapToObj(
-                  i ->
-                      racers.submit(
-                          () -> {
-                            start.await();
-                            return runner.apply(i);
-                          }))
+              .mapToObj(i ->
+                  racers.submit(() -> {
+                    start.await();
+                    return runner.apply(i);
+                  }))
               .toList();
       start.countDown();
       List<R> results = new ArrayList<>();
@@ -327,16 +321,15 @@ class PromisesTest {
   @Test
   void onlyOneOfSeveralInsertsSucceeds() throws Exception {
     List<Boolean> won =
-        race(
-            i -> {
-              try {
-                users.insert(user("Ann", "City" + i, i));
-                return true;
-              } catch (E2dbException e) {
-                assertEquals(Reason.NOT_UNIQUE, e.reason());
-                return false;
-              }
-            });
+        race(i -> {
+          try {
+            users.insert(user("Ann", "City" + i, i));
+            return true;
+          } catch (E2dbException e) {
+            assertEquals(Reason.NOT_UNIQUE, e.reason());
+            return false;
+          }
+        });
     assertEquals(1, won.stream().filter(winner -> winner).count());
     assertEquals(1, users.count());
   }
@@ -356,12 +349,11 @@ class PromisesTest {
     try (HeldLock lock = db.locks().acquire("users", shortly).orElseThrow()) {
       assertEquals(Optional.empty(), db.locks().acquire("users", shortly));
       // One lock for many operations.
-      db.execute(
-          tx -> {
-            tx.holding(lock);
-            tx.in(users).insert(user("Ann", "Oslo", 31));
-            tx.in(users).insert(user("Bob", "Oslo", 31));
-          });
+      db.execute(tx -> {
+        tx.holding(lock);
+        tx.in(users).insert(user("Ann", "Oslo", 31));
+        tx.in(users).insert(user("Bob", "Oslo", 31));
+      });
     }
     assertEquals(2, users.count());
     db.locks().acquire("users", shortly).orElseThrow().close();

@@ -104,21 +104,20 @@ class RandomModelTest {
     boolean abort = random.nextInt(3) == 0;
     long begin = random.nextLong();
     try {
-      db.execute(
-          tx -> {
-            // Copied, because the transaction may be repeated.
-            random.setSeed(begin);
-            after.clear();
-            after.putAll(model);
-            E2dbTable<Item> inside = tx.in(items);
-            for (int i = random.nextInt(5); i >= 0; i--) {
-              change(inside, after);
-              ask(inside, after);
-            }
-            if (abort) {
-              throw new Abort();
-            }
-          });
+      db.execute(tx -> {
+        // Copied, because the transaction may be repeated.
+        random.setSeed(begin);
+        after.clear();
+        after.putAll(model);
+        E2dbTable<Item> inside = tx.in(items);
+        for (int i = random.nextInt(5); i >= 0; i--) {
+          change(inside, after);
+          ask(inside, after);
+        }
+        if (abort) {
+          throw new Abort();
+        }
+      });
       model = after;
     } catch (Abort e) {
       assertTrue(abort);
@@ -144,12 +143,11 @@ class RandomModelTest {
   private static boolean clashes(Map<Key, Item> rows, Item item) {
     return rows.values().stream()
         .filter(other -> !Key.of(other).equals(Key.of(item)))
-        .anyMatch(
-            other ->
-                (item.code().isPresent() && other.code().equals(item.code()))
-                    || (item.city() != null
-                        && item.city().equals(other.city())
-                        && item.number() == other.number()));
+        .anyMatch(other ->
+            (item.code().isPresent() && other.code().equals(item.code()))
+                || (item.city() != null
+                    && item.city().equals(other.city())
+                    && item.number() == other.number()));
   }
 
   private static void refused(Reason reason, Runnable work) {

@@ -379,11 +379,10 @@ class RestoreTest {
       await()
           .pollInSameThread()
           .atMost(TIMEOUT)
-          .until(
-              () -> {
-                assertFalse(watch.next(Duration.ofMillis(50)).filter(Changes::reset).isPresent());
-                return watch.revision() >= reached;
-              });
+          .until(() -> {
+            assertFalse(watch.next(Duration.ofMillis(50)).filter(Changes::reset).isPresent());
+            return watch.revision() >= reached;
+          });
       proxy.cut();
       backup.restore();
       if (change.equals("hidden insert")) {
@@ -453,11 +452,10 @@ class RestoreTest {
           assertThrows(
               E2dbException.class,
               () ->
-                  db.execute(
-                      tx -> {
-                        tx.holding(lock);
-                        tx.in(patients).insert(patient(1));
-                      }));
+                  db.execute(tx -> {
+                    tx.holding(lock);
+                    tx.in(patients).insert(patient(1));
+                  }));
       assertEquals(Reason.LOCK_LOST, lost.reason(), lost::toString);
     }
     late.insert(new Late(2, "new"));

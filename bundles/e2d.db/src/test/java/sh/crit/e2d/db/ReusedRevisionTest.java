@@ -133,18 +133,17 @@ class ReusedRevisionTest {
     }
     AtomicBoolean restored = new AtomicBoolean();
 
-    db.execute(
-        tx -> {
-          tx.in(scores).query().limit(20).delete();
-          if (restored.getAndSet(true)) {
-            return;
-          }
-          if (asE2d) {
-            backup.restoreAsE2d();
-          } else {
-            restoreAndCatchUp(backup);
-          }
-        });
+    db.execute(tx -> {
+      tx.in(scores).query().limit(20).delete();
+      if (restored.getAndSet(true)) {
+        return;
+      }
+      if (asE2d) {
+        backup.restoreAsE2d();
+      } else {
+        restoreAndCatchUp(backup);
+      }
+    });
 
     assertEquals(List.of(), scores.find(Score::rank, 1));
     assertEquals(ROWS - 20, scores.count());

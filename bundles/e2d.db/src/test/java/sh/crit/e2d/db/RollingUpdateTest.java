@@ -179,18 +179,16 @@ class RollingUpdateTest {
     New.Drive drive = new New.Drive("sda", 9);
     New.Host changed = new New.Host(1, "new", drive, List.of(), Map.of(), 1, "s3", List.of("b"), 6);
 
-    oldDb.execute(
-        tx -> {
-          tx.in(here).update(changed);
-          assertEquals("new", tx.in(olds).get(1).orElseThrow().name());
-          tx.in(olds).update(old(1, "newer"));
-          assertEquals("s3", tx.in(here).get(1).orElseThrow().serial());
-        });
-    oldDb.execute(
-        tx -> {
-          tx.in(olds).update(old(2, "old"));
-          tx.in(here).update(2, now -> fresh(2, now.name() + "er", "s4"));
-        });
+    oldDb.execute(tx -> {
+      tx.in(here).update(changed);
+      assertEquals("new", tx.in(olds).get(1).orElseThrow().name());
+      tx.in(olds).update(old(1, "newer"));
+      assertEquals("s3", tx.in(here).get(1).orElseThrow().serial());
+    });
+    oldDb.execute(tx -> {
+      tx.in(olds).update(old(2, "old"));
+      tx.in(here).update(2, now -> fresh(2, now.name() + "er", "s4"));
+    });
 
     New.Host first = here.findOne(New.Host::serial, "s3").orElseThrow();
     assertEquals("newer", first.name());
@@ -227,13 +225,12 @@ class RollingUpdateTest {
   void bothWriteAtOnce() {
     IntStream.range(1, 20).forEach(i -> news.insert(fresh(i, "n" + i, "s" + i)));
     CompletableFuture<Void> older =
-        CompletableFuture.runAsync(
-            () -> {
-              Random random = new Random(7);
-              for (int i = 0; i < 100; i++) {
-                olds.upsert(old(random.nextInt(1, 20), "old" + i));
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          Random random = new Random(7);
+          for (int i = 0; i < 100; i++) {
+            olds.upsert(old(random.nextInt(1, 20), "old" + i));
+          }
+        });
     Random random = new Random(3);
     for (int i = 0; i < 100; i++) {
       int id = random.nextInt(1, 20);
@@ -339,14 +336,13 @@ class RollingUpdateTest {
       int filter = i;
       for (String order : List.of("id", "logins", "badge", "size")) {
         Comparator<NewUsers.User> by =
-            Comparator.<NewUsers.User>comparingLong(
-                    user ->
-                        switch (order) {
-                          case "logins" -> user.logins();
-                          case "badge" -> user.badge();
-                          case "size" -> user.size();
-                          default -> 0;
-                        })
+            Comparator.<NewUsers.User>comparingLong(user ->
+                    switch (order) {
+                      case "logins" -> user.logins();
+                      case "badge" -> user.badge();
+                      case "size" -> user.size();
+                      default -> 0;
+                    })
                 .thenComparing(NewUsers.User::id);
         List<NewUsers.User> wanted =
             all.stream().filter(user -> matches(user, filter)).sorted(by).toList();

@@ -200,11 +200,10 @@ class TypesTest {
     assertThrows(
         IllegalStateException.class,
         () ->
-            db.execute(
-                tx -> {
-                  tx.in(things).insert(thing);
-                  throw new IllegalStateException("no");
-                }));
+            db.execute(tx -> {
+              tx.in(things).insert(thing);
+              throw new IllegalStateException("no");
+            }));
     assertEquals(0, ((Base) thing).id);
   }
 

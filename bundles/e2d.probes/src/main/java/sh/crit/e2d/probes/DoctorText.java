@@ -46,11 +46,10 @@ public final class DoctorText {
       }
     }
     passed.forEach((check, detail) -> add(page, Result.PASSED, check, detail));
-    byRemedy.forEach(
-        (remedy, all) -> {
-          all.forEach(each -> add(page, each.result(), each.check(), each.detail()));
-          page.field("    remedy", remedy);
-        });
+    byRemedy.forEach((remedy, all) -> {
+      all.forEach(each -> add(page, each.result(), each.check(), each.detail()));
+      page.field("    remedy", remedy);
+    });
   }
 
   private static void add(TextBuilder page, Result result, String check, String detail) {

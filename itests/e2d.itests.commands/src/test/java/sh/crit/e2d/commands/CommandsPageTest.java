@@ -63,10 +63,9 @@ class CommandsPageTest {
         .filter(line -> line.startsWith("| `e2d "))
         .map(line -> line.replace("\\|", "/").split("\\|", 3)[1])
         .flatMap(cell -> COMMAND.matcher(cell).results())
-        .forEach(
-            found ->
-                told.computeIfAbsent(command(found.group(1)).name(), name -> new TreeSet<>())
-                    .addAll(flags(found.group(1))));
+        .forEach(found ->
+            told.computeIfAbsent(command(found.group(1)).name(), name -> new TreeSet<>())
+                .addAll(flags(found.group(1))));
     Map<String, Set<String>> known =
         CATALOG.listed().stream().collect(toMap(Declaration::name, CommandsPageTest::flags));
     assertEquals(new TreeMap<>(known), told);

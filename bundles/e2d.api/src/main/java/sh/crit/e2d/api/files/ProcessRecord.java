@@ -30,12 +30,10 @@ public record ProcessRecord(long pid, String started, String command) {
   public static Optional<ProcessRecord> of(long pid) {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
-        .flatMap(
-            handle ->
-                startOf(handle)
-                    .map(
-                        started ->
-                            new ProcessRecord(pid, started, handle.info().command().orElse(""))));
+        .flatMap(handle ->
+            startOf(handle)
+                .map(started ->
+                    new ProcessRecord(pid, started, handle.info().command().orElse(""))));
   }
 
   /**

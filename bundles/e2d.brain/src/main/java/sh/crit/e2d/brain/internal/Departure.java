@@ -124,12 +124,11 @@ final class Departure {
     return context
         .cluster()
         .filter(any -> context.readingIsAfterLastStep())
-        .flatMap(
-            c ->
-                c.members().stream()
-                    .filter(m -> m.learner() && m.isAt(context.self().peerUrl()))
-                    .findFirst()
-                    .map(m -> new Step.Leave(c, m)));
+        .flatMap(c ->
+            c.members().stream()
+                .filter(m -> m.learner() && m.isAt(context.self().peerUrl()))
+                .findFirst()
+                .map(m -> new Step.Leave(c, m)));
   }
 
   private static Decision withoutData(RuleContext context, DecisionBuilder builder) {
@@ -169,9 +168,8 @@ final class Departure {
     }
     if (context
         .cluster()
-        .filter(
-            c ->
-                context.data().isOf(c.clusterId()) && c.member(context.data().memberId()).isEmpty())
+        .filter(c ->
+            context.data().isOf(c.clusterId()) && c.member(context.data().memberId()).isEmpty())
         .isPresent()) {
       return Leaving.decide(context);
     }

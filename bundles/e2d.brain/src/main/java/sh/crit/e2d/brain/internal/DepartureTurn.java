@@ -38,10 +38,9 @@ final class DepartureTurn {
     }
     List<Member> others = Leaving.healthyOthers(context, cluster, me);
     if (others.stream()
-            .noneMatch(
-                m ->
-                    !Tenures.goes(context, m)
-                        && (context.platform().shuttingDown() || serves(context, m)))
+            .noneMatch(m ->
+                !Tenures.goes(context, m)
+                    && (context.platform().shuttingDown() || serves(context, m)))
         && (cluster.voters() <= 2 || !hasNewcomer(context, cluster))) {
       return Optional.of(SUCCESSOR);
     }
@@ -117,15 +116,11 @@ final class DepartureTurn {
     return unaccounted
         || context.platform().machines().value().isEmpty()
         || context.goneMachines().unheard().stream()
-            .filter(
-                m ->
-                    m.state() == CloudMachine.State.STARTING
-                        || m.state() == CloudMachine.State.RUNNING)
-            .anyMatch(
-                m ->
-                    context.silent().stream()
-                        .noneMatch(
-                            p -> p.gossip().host().equals(m.host()) && Tenures.of(p).ends()));
+            .filter(m ->
+                m.state() == CloudMachine.State.STARTING || m.state() == CloudMachine.State.RUNNING)
+            .anyMatch(m ->
+                context.silent().stream()
+                    .noneMatch(p -> p.gossip().host().equals(m.host()) && Tenures.of(p).ends()));
   }
 
   /** Whether nobody is left to whom the data could be handed over. */
@@ -133,11 +128,8 @@ final class DepartureTurn {
     boolean voterStays =
         context.cluster().stream()
             .flatMap(c -> c.members().stream())
-            .anyMatch(
-                m ->
-                    !m.learner()
-                        && !Tenures.goes(context, m)
-                        && !FailureDetector.isAbsent(context, m));
+            .anyMatch(m ->
+                !m.learner() && !Tenures.goes(context, m) && !FailureDetector.isAbsent(context, m));
     // Nobody can join without a quorum, but empty nodes can restore what this one stores.
     boolean closed =
         context.hasStore()
@@ -147,10 +139,9 @@ final class DepartureTurn {
         && context.nowNanos() - context.memory().startedNanos()
             > context.spec().presence().toNanos()
         && context.clusterPeers().stream()
-            .allMatch(
-                p ->
-                    Tenures.goes(context, p)
-                        || (p.data().isAbsent()
-                            && (closed || Tenures.of(p) == MachineInfo.Tenure.UNLISTED)));
+            .allMatch(p ->
+                Tenures.goes(context, p)
+                    || (p.data().isAbsent()
+                        && (closed || Tenures.of(p) == MachineInfo.Tenure.UNLISTED)));
   }
 }

@@ -106,14 +106,13 @@ final class EtcdRunningRules {
       return upkeep(context, cluster)
           .filter(decision -> unrivalled && decision.step().isPresent())
           .filter(any -> StoreOwners.isOwner(context))
-          .orElseGet(
-              () ->
-                  new DecisionBuilder(context, Situation.TWO_CLUSTERS)
-                      .contest(
-                          unrivalled
-                              ? NodeStatus.OLDER_CLUSTER_STOPPED
-                              : voting + ", but another cluster exists",
-                          others));
+          .orElseGet(() ->
+              new DecisionBuilder(context, Situation.TWO_CLUSTERS)
+                  .contest(
+                      unrivalled
+                          ? NodeStatus.OLDER_CLUSTER_STOPPED
+                          : voting + ", but another cluster exists",
+                      others));
     }
     return upkeep(context, cluster)
         .orElseGet(() -> new DecisionBuilder(context, Situation.NONE).goal(voting));
@@ -169,15 +168,14 @@ final class EtcdRunningRules {
 
   private static List<String> others(RuleContext context, ClusterReading cluster) {
     return strangers(context, cluster)
-        .map(
-            p ->
-                "node "
-                    + p.name()
-                    + " at "
-                    + p.gossip()
-                    + " holds data of cluster "
-                    + HexId.format(p.data().clusterId())
-                    + "; decide which one is right, stop the other and move its data away")
+        .map(p ->
+            "node "
+                + p.name()
+                + " at "
+                + p.gossip()
+                + " holds data of cluster "
+                + HexId.format(p.data().clusterId())
+                + "; decide which one is right, stop the other and move its data away")
         .toList();
   }
 

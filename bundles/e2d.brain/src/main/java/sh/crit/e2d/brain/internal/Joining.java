@@ -68,13 +68,12 @@ final class Joining {
         .filter(m -> m.name().equals(context.self().name()) && !m.isAt(context.self().peerUrl()))
         .filter(m -> AddressChange.isGone(context, cluster, m))
         .findFirst()
-        .map(
-            m ->
-                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                    .step(
-                        NodeStatus.JOINING,
-                        "the data of this node's previous member is gone, and its address has changed",
-                        new Step.RemoveStale(cluster, m)));
+        .map(m ->
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .step(
+                    NodeStatus.JOINING,
+                    "the data of this node's previous member is gone, and its address has changed",
+                    new Step.RemoveStale(cluster, m)));
   }
 
   /** Only conflicts with nodes that the cluster lists count against this node. */
@@ -90,15 +89,14 @@ final class Joining {
     return cluster.members().stream()
         .filter(m -> m.name().equals(context.self().name()))
         .filter(m -> !m.isAt(context.self().peerUrl()) && m.id() != context.data().memberId())
-        .map(
-            m ->
-                "member "
-                    + HexId.format(m.id())
-                    + " at "
-                    + String.join(",", m.peerUrls())
-                    + " has the name '"
-                    + m.name()
-                    + "'; give this node another name, or remove that member")
+        .map(m ->
+            "member "
+                + HexId.format(m.id())
+                + " at "
+                + String.join(",", m.peerUrls())
+                + " has the name '"
+                + m.name()
+                + "'; give this node another name, or remove that member")
         .toList();
   }
 
@@ -205,11 +203,10 @@ final class Joining {
           WaitingState.OTHER_NODE.of("the spare " + spare.get() + " to join"));
     }
     return Replacement.betterSpare(context, cluster)
-        .map(
-            better ->
-                builder.wait(
-                    "another zone has fewer voters than this node's",
-                    WaitingState.MOMENT.of("the spare " + better + " to join")))
+        .map(better ->
+            builder.wait(
+                "another zone has fewer voters than this node's",
+                WaitingState.MOMENT.of("the spare " + better + " to join")))
         .orElseGet(() -> addLearner(context, cluster));
   }
 

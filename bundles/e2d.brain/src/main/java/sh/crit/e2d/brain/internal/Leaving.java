@@ -38,10 +38,8 @@ final class Leaving {
     Optional<ClusterReading> cluster = context.cluster().filter(c -> data.isOf(c.clusterId()));
     if (cluster.isEmpty()) {
       return restart(context)
-          .orElseGet(
-              () ->
-                  wait(
-                      context, "this node was asked to leave its cluster", missing(context, data)));
+          .orElseGet(() ->
+              wait(context, "this node was asked to leave its cluster", missing(context, data)));
     }
     Optional<Member> me = cluster.get().member(data.memberId());
     if (me.isPresent()) {
@@ -102,14 +100,13 @@ final class Leaving {
   /** This node does not remove the member at its address while that runs on another node. */
   private static Decision leaveEmpty(RuleContext context, ClusterReading cluster, Member listed) {
     return MemberElsewhere.reasonToWait(context, cluster, listed)
-        .map(
-            why ->
-                wait(
-                    context,
-                    "this node has left, and member "
-                        + HexId.format(listed.id())
-                        + ", listed at its address, runs on another node",
-                    why))
+        .map(why ->
+            wait(
+                context,
+                "this node has left, and member "
+                    + HexId.format(listed.id())
+                    + ", listed at its address, runs on another node",
+                why))
         .orElseGet(() -> leave(context, cluster, listed));
   }
 
@@ -152,13 +149,8 @@ final class Leaving {
         .filter(m -> !FailureDetector.isAbsent(context, m))
         .filter(m -> context.nodeOf(m).map(NodeInfo::etcdRunning).orElse(true))
         .sorted(
-            Comparator.comparing(
-                    (Member m) ->
-                        context
-                            .checkup()
-                            .node(m.id())
-                            .flatMap(context.checkup()::sickness)
-                            .isPresent())
+            Comparator.comparing((Member m) ->
+                    context.checkup().node(m.id()).flatMap(context.checkup()::sickness).isPresent())
                 .thenComparing(m -> Tenures.goes(context, m))
                 .thenComparingLong(Member::id))
         .toList();

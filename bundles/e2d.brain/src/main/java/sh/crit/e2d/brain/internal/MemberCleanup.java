@@ -59,13 +59,12 @@ final class MemberCleanup {
     return context.recoveries().stream()
         .filter(r -> r.givenUp().contains(learner.id()))
         .findFirst()
-        .map(
-            r ->
-                new DecisionBuilder(context, Situation.STALLED_LEARNER)
-                    .step(
-                        NodeStatus.RUNNING,
-                        "learner " + label(learner) + " was dropped by the recovery",
-                        new Step.RemoveMember(cluster, learner, false)));
+        .map(r ->
+            new DecisionBuilder(context, Situation.STALLED_LEARNER)
+                .step(
+                    NodeStatus.RUNNING,
+                    "learner " + label(learner) + " was dropped by the recovery",
+                    new Step.RemoveMember(cluster, learner, false)));
   }
 
   /**
@@ -99,10 +98,9 @@ final class MemberCleanup {
     Optional<Member> dead =
         cluster.members().stream()
             .filter(m -> context.memory().memberFailures().absentSince().containsKey(m.id()))
-            .filter(
-                m ->
-                    now - context.memory().memberFailures().absentSince().get(m.id())
-                        > context.spec().healthTimeout().toNanos())
+            .filter(m ->
+                now - context.memory().memberFailures().absentSince().get(m.id())
+                    > context.spec().healthTimeout().toNanos())
             .min(Comparator.comparingLong(Member::id));
     if (dead.isEmpty()) {
       return Optional.empty();
@@ -185,13 +183,12 @@ final class MemberCleanup {
     return cluster.members().stream()
         .filter(m -> m.id() != cluster.leaderId())
         .filter(m -> context.nodeOf(m).filter(p -> agrees(context, p)).isEmpty())
-        .map(
-            m ->
-                WaitingState.CONFIGURATION.of(
-                    "node "
-                        + label(m)
-                        + " to be configured with "
-                        + HumanText.count(context.size(), "member")))
+        .map(m ->
+            WaitingState.CONFIGURATION.of(
+                "node "
+                    + label(m)
+                    + " to be configured with "
+                    + HumanText.count(context.size(), "member")))
         .toList();
   }
 
@@ -199,9 +196,8 @@ final class MemberCleanup {
   private static Comparator<Member> dispensability(RuleContext context, ClusterReading cluster) {
     Zones zones = new Zones(context);
     return Comparator.comparing(Member::learner)
-        .thenComparingLong(
-            m ->
-                POD.matcher(m.peerUrls().get(0)).matches() ? 0 : zones.voters(cluster, zones.of(m)))
+        .thenComparingLong(m ->
+            POD.matcher(m.peerUrls().get(0)).matches() ? 0 : zones.voters(cluster, zones.of(m)))
         .thenComparing(m -> m.peerUrls().get(0));
   }
 

@@ -68,16 +68,14 @@ final class NoQuorumRules {
     return StoppedMemberRules.refusal(context)
         .or(() -> StoreOwners.whileOwned(context))
         .map(Decision::reason)
-        .or(
-            () ->
-                Optional.of("too few members are present with their data").filter(any -> minority))
-        .map(
-            why ->
-                new DecisionBuilder(context, Situation.POWER_CYCLE)
-                    .step(
-                        NodeStatus.DEGRADED,
-                        "etcd has had no quorum since its start; " + why,
-                        new Step.Halt(context.self().clientUrl())));
+        .or(() ->
+            Optional.of("too few members are present with their data").filter(any -> minority))
+        .map(why ->
+            new DecisionBuilder(context, Situation.POWER_CYCLE)
+                .step(
+                    NodeStatus.DEGRADED,
+                    "etcd has had no quorum since its start; " + why,
+                    new Step.Halt(context.self().clientUrl())));
   }
 
   /** A node that has no answer from its etcd cannot say that the quorum is lost. */

@@ -50,20 +50,18 @@ final class Replacement {
     Turnover before = context.memory().turnover();
     List<Long> named =
         cluster.members().stream()
-            .filter(
-                m ->
-                    before.named().contains(m.id())
-                        || context.nodeOf(m).filter(p -> isNamed(context, p.gossip())).isPresent())
+            .filter(m ->
+                before.named().contains(m.id())
+                    || context.nodeOf(m).filter(p -> isNamed(context, p.gossip())).isPresent())
             .map(Member::id)
             .toList();
     boolean spare =
         context.data().isAbsent()
             && cluster.members().stream()
-                .noneMatch(
-                    m ->
-                        m.learner()
-                            || m.isAt(context.self().peerUrl())
-                            || FailureDetector.isAbsent(context, m));
+                .noneMatch(m ->
+                    m.learner()
+                        || m.isAt(context.self().peerUrl())
+                        || FailureDetector.isAbsent(context, m));
     boolean vacant = cluster.voters() < Tenures.seats(context, cluster);
     return context
         .with(context.memory().withTurnover(new Turnover(before.since(), named)))
@@ -76,11 +74,10 @@ final class Replacement {
     return (context.data().isAbsent() || context.etcd().running())
         && cluster.members().stream()
             .filter(m -> !m.learner())
-            .noneMatch(
-                m ->
-                    m.isAt(context.self().peerUrl())
-                        || FailureDetector.isAbsent(context, m)
-                        || Tenures.goes(context, m));
+            .noneMatch(m ->
+                m.isAt(context.self().peerUrl())
+                    || FailureDetector.isAbsent(context, m)
+                    || Tenures.goes(context, m));
   }
 
   /**
@@ -117,19 +114,16 @@ final class Replacement {
       return Optional.empty();
     }
     return silent.stream()
-        .flatMap(
-            m ->
-                whyGone(context, cluster, m)
-                    .map(
-                        why ->
-                            new DecisionBuilder(
-                                    context,
-                                    m.learner() ? Situation.STALLED_LEARNER : Situation.DEAD_VOTER)
-                                .step(
-                                    status,
-                                    "member " + MemberCleanup.label(m) + why,
-                                    new Step.RemoveGone(cluster, m)))
-                    .stream())
+        .flatMap(m ->
+            whyGone(context, cluster, m)
+                .map(why ->
+                    new DecisionBuilder(
+                            context, m.learner() ? Situation.STALLED_LEARNER : Situation.DEAD_VOTER)
+                        .step(
+                            status,
+                            "member " + MemberCleanup.label(m) + why,
+                            new Step.RemoveGone(cluster, m)))
+                .stream())
         .findFirst();
   }
 
@@ -188,10 +182,9 @@ final class Replacement {
     // The node of a member that was never heard may be at any address that is silent.
     return its.isEmpty()
         ? named.stream()
-            .allMatch(
-                a ->
-                    a.equals(context.self().gossip())
-                        || context.present().stream().anyMatch(p -> p.gossip().equals(a)))
+            .allMatch(a ->
+                a.equals(context.self().gossip())
+                    || context.present().stream().anyMatch(p -> p.gossip().equals(a)))
         : its.stream().noneMatch(a -> named.contains(a) && !context.platform().terminates(a));
   }
 
@@ -214,10 +207,8 @@ final class Replacement {
     Zones zones = new Zones(context);
     long here = zones.voters(cluster, zones.at(context.self().peerUrl()));
     return Tenures.spares(context).stream()
-        .filter(
-            p ->
-                p.status() != NodeStatus.REFUSED
-                    && zones.voters(cluster, zones.at(p.peerUrl())) < here)
+        .filter(p ->
+            p.status() != NodeStatus.REFUSED && zones.voters(cluster, zones.at(p.peerUrl())) < here)
         .map(NodeInfo::name)
         .findFirst();
   }

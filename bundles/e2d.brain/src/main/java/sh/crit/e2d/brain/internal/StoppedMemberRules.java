@@ -164,11 +164,10 @@ final class StoppedMemberRules {
     QuorumLossDetector loss = QuorumLossDetector.of(context);
     if (loss.separated()) {
       return Recovery.decide(context)
-          .or(
-              () ->
-                  Optional.of(
-                      new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                          .wait(NodeStatus.WAITING, loss.describe(), loss.awaited())));
+          .or(() ->
+              Optional.of(
+                  new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                      .wait(NodeStatus.WAITING, loss.describe(), loss.awaited())));
     }
     List<Awaited> unknown = AddressChange.unknownEtcds(context);
     if (!unknown.isEmpty()) {
@@ -181,10 +180,9 @@ final class StoppedMemberRules {
     }
     return AddressChange.occupant(context, context.data().members())
         .filter(occupant -> !isListedHere(context))
-        .map(
-            occupant ->
-                Recovery.decide(context)
-                    .orElseGet(() -> AddressChange.awaitOccupant(context, occupant)));
+        .map(occupant ->
+            Recovery.decide(context)
+                .orElseGet(() -> AddressChange.awaitOccupant(context, occupant)));
   }
 
   /** A second member at that address can only come from a change that etcd has refused. */

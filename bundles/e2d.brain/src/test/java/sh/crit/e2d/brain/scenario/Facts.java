@@ -112,11 +112,8 @@ final class Facts {
 
   Decision decide() {
     Fact<List<HostPort>> named =
-        discovered.orElseGet(
-            () ->
-                known(
-                    IntStream.rangeClosed(1, size).mapToObj(Terms::gossip).toList(),
-                    Duration.ZERO));
+        discovered.orElseGet(() ->
+            known(IntStream.rangeClosed(1, size).mapToObj(Terms::gossip).toList(), Duration.ZERO));
     LocalNode self =
         new LocalNode(
             name, "i" + node, Terms.peerUrl(node), Terms.clientUrl(node), Terms.gossip(node));

@@ -69,11 +69,10 @@ final class Machines {
     boolean forgotten = words.accept("forgotten");
     boolean gone = words.accept("gone");
     return nodes.stream()
-        .map(
-            n ->
-                forgotten
-                    ? new Placement("i" + n, 0, "", true)
-                    : new Placement("i" + n, n, "m" + n, gone))
+        .map(n ->
+            forgotten
+                ? new Placement("i" + n, 0, "", true)
+                : new Placement("i" + n, n, "m" + n, gone))
         .toList();
   }
 

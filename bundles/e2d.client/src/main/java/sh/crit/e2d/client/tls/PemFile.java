@@ -254,9 +254,8 @@ public final class PemFile {
     String replaced =
         PLAIN_CERTIFICATE
             .matcher(text)
-            .replaceAll(
-                found ->
-                    found.group(1).replaceAll("\\s", "").equals(wanted) ? fresh : found.group());
+            .replaceAll(found ->
+                found.group(1).replaceAll("\\s", "").equals(wanted) ? fresh : found.group());
     return (replaced.equals(text) ? textWith(renewed) : replaced)
         .getBytes(StandardCharsets.ISO_8859_1);
   }

@@ -76,11 +76,10 @@ public final class SyncingOutput extends FilterOutputStream {
 
   private void begin() {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              sync.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          sync.run();
+          return null;
+        });
     running = Optional.of(task);
     DaemonThreads.named("e2d-file-sync").newThread(task).start();
   }

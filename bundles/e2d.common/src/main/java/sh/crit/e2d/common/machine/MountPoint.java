@@ -28,16 +28,9 @@ record MountPoint(
         List<String> options = List.of(words.get(words.size() - 1).split(",", -1));
         Path root = ListedDisk.path(ListedDisk.unescape(words.get(3))).orElse(Path.of("/"));
         ListedDisk.path(ListedDisk.unescape(words.get(4)))
-            .map(
-                at ->
-                    new MountPoint(
-                        words.get(0),
-                        words.get(1),
-                        words.get(2),
-                        root,
-                        at,
-                        words.get(type),
-                        options))
+            .map(at ->
+                new MountPoint(
+                    words.get(0), words.get(1), words.get(2), root, at, words.get(type), options))
             .ifPresent(all::add);
       }
     }

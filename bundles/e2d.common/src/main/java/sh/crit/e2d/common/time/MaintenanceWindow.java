@@ -115,10 +115,9 @@ public record MaintenanceWindow(Set<DayOfWeek> days, Duration start, Duration le
     return Stream.of(DayOfWeek.values())
         .filter(day -> word.length() >= 3 && day.name().startsWith(word.toUpperCase(Locale.ROOT)))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'" + word + "' is not a day; use a list such as Sat,Sun or Mon-Fri"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + word + "' is not a day; use a list such as Sat,Sun or Mon-Fri"));
   }
 
   private static ZoneId parseZone(String word) {

@@ -174,12 +174,11 @@ public abstract class DiscoveryContract {
 
     providerOf(hosts)
         .machines(query(), Set.of("an ID of another platform"))
-        .ifPresent(
-            machines -> {
-              assertEquals(hosts, machines.stream().map(CloudMachine::host).sorted().toList());
-              assertEquals(2, machines.stream().map(CloudMachine::id).distinct().count());
-              assertTrue(machines.stream().noneMatch(each -> each.state() == State.GONE));
-            });
+        .ifPresent(machines -> {
+          assertEquals(hosts, machines.stream().map(CloudMachine::host).sorted().toList());
+          assertEquals(2, machines.stream().map(CloudMachine::id).distinct().count());
+          assertTrue(machines.stream().noneMatch(each -> each.state() == State.GONE));
+        });
   }
 
   /** Closes the server that never answers. */
@@ -249,12 +248,11 @@ public abstract class DiscoveryContract {
   /** Waits on another thread, at most until the server is closed. */
   private static void once(Callable<?> question, Runnable then) {
     FutureTask<Void> waiting =
-        new FutureTask<>(
-            () -> {
-              question.call();
-              then.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          question.call();
+          then.run();
+          return null;
+        });
     Thread thread = new Thread(waiting, "silent server");
     thread.setDaemon(true);
     thread.start();

@@ -125,10 +125,9 @@ public class BenchEtcds implements EtcdCluster {
             && endpoints.stream().allMatch(url -> lostBy.contains(id(url)));
     return reading
         .filter(any -> !silent && !lost)
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.NO_QUORUM, "etcd.read", "", endpoints.get(0) + " has no leader"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.NO_QUORUM, "etcd.read", "", endpoints.get(0) + " has no leader"));
   }
 
   @Override
@@ -175,12 +174,11 @@ public class BenchEtcds implements EtcdCluster {
   public void readdress(List<String> endpoints, long memberId, String peerUrl, Duration deadline) {
     readdressed.put(memberId, peerUrl);
     reading =
-        reading.map(
-            r ->
-                cluster(
-                    r.members().stream()
-                        .map(m -> m.id() == memberId ? at(m, peerUrl) : m)
-                        .toArray(Member[]::new)));
+        reading.map(r ->
+            cluster(
+                r.members().stream()
+                    .map(m -> m.id() == memberId ? at(m, peerUrl) : m)
+                    .toArray(Member[]::new)));
   }
 
   private static Member at(Member member, String peerUrl) {

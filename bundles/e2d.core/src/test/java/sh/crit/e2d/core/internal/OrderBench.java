@@ -131,11 +131,10 @@ public final class OrderBench {
         () -> Vitals.NONE,
         new OwnerParts(
             () ->
-                Optional.of(
-                    claimant ->
-                        claimant.intent() == Claimant.Intent.PROBE
-                            ? probes.turn(claimant)
-                            : StoreStanding.VACANT),
+                Optional.of(claimant ->
+                    claimant.intent() == Claimant.Intent.PROBE
+                        ? probes.turn(claimant)
+                        : StoreStanding.VACANT),
             new FileOwnerMemory(new NodeFiles(Path.of("/nonexistent"))),
             "",
             "",

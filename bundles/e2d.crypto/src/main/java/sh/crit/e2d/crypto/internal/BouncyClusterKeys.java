@@ -49,10 +49,9 @@ public final class BouncyClusterKeys implements ClusterKeys {
     }
     byte[] canonical =
         CanonicalKey.of(key)
-            .orElseThrow(
-                () ->
-                    PrivateKeyFile.bad(
-                        caKey, "holds a key of another type than RSA, EC or Ed25519", null));
+            .orElseThrow(() ->
+                PrivateKeyFile.bad(
+                    caKey, "holds a key of another type than RSA, EC or Ed25519", null));
     return Hkdf.derive(canonical, SALT, purpose.getBytes(StandardCharsets.UTF_8), length);
   }
 

@@ -165,13 +165,12 @@ class MutualTlsTest {
       socket.setEnabledProtocols(new String[] {protocol});
       socket.setSoTimeout(PATIENCE_MILLIS);
       Future<String> heard =
-          server.submit(
-              () -> {
-                try (SSLSocket accepted = (SSLSocket) socket.accept()) {
-                  accepted.setSoTimeout(PATIENCE_MILLIS);
-                  return exchange(accepted);
-                }
-              });
+          server.submit(() -> {
+            try (SSLSocket accepted = (SSLSocket) socket.accept()) {
+              accepted.setSoTimeout(PATIENCE_MILLIS);
+              return exchange(accepted);
+            }
+          });
       String used;
       try (SSLSocket client =
           (SSLSocket)

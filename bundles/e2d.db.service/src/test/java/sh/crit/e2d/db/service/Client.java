@@ -39,12 +39,11 @@ public final class Client implements BundleActivator {
     var query = things.where(Filter.eq(Thing::name, "one"));
     try (HeldLock lock = db.locks().acquire("things", TIMEOUT).orElseThrow();
         Cache<Thing> cache = things.cache()) {
-      db.execute(
-          tx -> {
-            tx.holding(lock);
-            tx.in(things).insert(new Thing(0, "one", Color.RED));
-            tx.in(things).insert(new Thing(0, "two", Color.BLUE));
-          });
+      db.execute(tx -> {
+        tx.holding(lock);
+        tx.in(things).insert(new Thing(0, "one", Color.RED));
+        tx.in(things).insert(new Thing(0, "two", Color.BLUE));
+      });
       if (!cache.awaitRevision(db.revision(), TIMEOUT)) {
         throw new IllegalStateException("the cache stays behind");
       }

@@ -51,11 +51,10 @@ final class Deletion {
           !index.unique(),
           page -> {
             page.stream()
-                .filter(
-                    entry ->
-                        index.unique()
-                            ? isOf(table, key, bytes, entry.getValue())
-                            : entry.getKey().endsWith(SEPARATOR.concat(key)))
+                .filter(entry ->
+                    index.unique()
+                        ? isOf(table, key, bytes, entry.getValue())
+                        : entry.getKey().endsWith(SEPARATOR.concat(key)))
                 .forEach(entry -> attempt.raw(table, entry.getKey(), null));
             return 0;
           });

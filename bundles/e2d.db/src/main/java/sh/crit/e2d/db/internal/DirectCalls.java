@@ -109,11 +109,10 @@ final class DirectCalls {
     return make(
         kind,
         attempts ->
-            transactions.run(
-                attempt -> {
-                  attempts.next(attempt.tables());
-                  return work.run(attempt);
-                }));
+            transactions.run(attempt -> {
+              attempts.next(attempt.tables());
+              return work.run(attempt);
+            }));
   }
 
   private interface Work<R, X extends Exception> {

@@ -195,15 +195,14 @@ final class Expiry {
     int deleted = size;
     while (deleted == size) {
       deleted =
-          transactions.run(
-              attempt -> {
-                List<Row> rows = table.rows(attempt, due, false, size);
-                if (rows.isEmpty() || hasNewClock(attempt, table, clocks)) {
-                  return 0;
-                }
-                rows.forEach(row -> attempt.delete(table.table(), row));
-                return rows.size();
-              });
+          transactions.run(attempt -> {
+            List<Row> rows = table.rows(attempt, due, false, size);
+            if (rows.isEmpty() || hasNewClock(attempt, table, clocks)) {
+              return 0;
+            }
+            rows.forEach(row -> attempt.delete(table.table(), row));
+            return rows.size();
+          });
     }
   }
 

@@ -117,18 +117,17 @@ final class StoredTable implements Documents {
 
   @Override
   public Optional<Map<String, Object>> get(String... key) {
-    return read(
-        now -> {
-          List<FieldPath> fields = now.model().key();
-          Object[] values = new Object[key.length];
-          for (int i = 0; i < key.length; i++) {
-            values[i] = i < fields.size() ? value(now, fields.get(i), key[i]) : key[i];
-          }
-          ByteString row = now.table().row(now.model().keyOf(values));
-          return etcd.range(RangeRequest.newBuilder().setKey(row).build()).getKvsList().stream()
-              .findFirst()
-              .map(kv -> document(now, kv));
-        });
+    return read(now -> {
+      List<FieldPath> fields = now.model().key();
+      Object[] values = new Object[key.length];
+      for (int i = 0; i < key.length; i++) {
+        values[i] = i < fields.size() ? value(now, fields.get(i), key[i]) : key[i];
+      }
+      ByteString row = now.table().row(now.model().keyOf(values));
+      return etcd.range(RangeRequest.newBuilder().setKey(row).build()).getKvsList().stream()
+          .findFirst()
+          .map(kv -> document(now, kv));
+    });
   }
 
   private static Object value(Current now, FieldPath field, String text) {
@@ -142,22 +141,21 @@ final class StoredTable implements Documents {
 
   @Override
   public List<Map<String, Object>> find(Map<String, String> values, int limit) {
-    return read(
-        now -> {
-          if (now.encryptsRows() && values.isEmpty()) {
-            return keys(now, limit);
-          }
-          List<Filter<Object>> all = new ArrayList<>();
-          values.forEach((field, text) -> all.add(filter(now, field, text)));
-          QuerySpec spec = new QuerySpec(new Filter.All<>(all), List.of(), false, 0, limit);
-          SnapshotReader reader =
-              new SnapshotReader(etcd, config.operationLimit(), 0, OpenTable::state);
-          return new Execution(now.table(), spec, reader)
-              .rows()
-              .map(Row::document)
-              .map(document -> shown(now.info(), document))
-              .toList();
-        });
+    return read(now -> {
+      if (now.encryptsRows() && values.isEmpty()) {
+        return keys(now, limit);
+      }
+      List<Filter<Object>> all = new ArrayList<>();
+      values.forEach((field, text) -> all.add(filter(now, field, text)));
+      QuerySpec spec = new QuerySpec(new Filter.All<>(all), List.of(), false, 0, limit);
+      SnapshotReader reader =
+          new SnapshotReader(etcd, config.operationLimit(), 0, OpenTable::state);
+      return new Execution(now.table(), spec, reader)
+          .rows()
+          .map(Row::document)
+          .map(document -> shown(now.info(), document))
+          .toList();
+    });
   }
 
   private static Filter<Object> filter(Current now, String name, String text) {

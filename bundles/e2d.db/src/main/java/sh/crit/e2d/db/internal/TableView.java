@@ -77,12 +77,10 @@ final class TableView<T> implements E2dbTable<T> {
   public T update(T row) {
     notNullRow(row);
     return type.cast(
-        scope.write(
-            attempt ->
-                attempt
-                    .update(table, row)
-                    .orElseThrow(
-                        () -> notFound(table.model().keyText(table.codec().document(row))))));
+        scope.write(attempt ->
+            attempt
+                .update(table, row)
+                .orElseThrow(() -> notFound(table.model().keyText(table.codec().document(row))))));
   }
 
   @Override
@@ -93,19 +91,18 @@ final class TableView<T> implements E2dbTable<T> {
             ? table.model().keyOf(values.toArray())
             : table.model().keyOf(new Object[] {key});
     return type.cast(
-        scope.write(
-            attempt -> {
-              Map<String, Object> found = attempt.row(table, at).orElseThrow(() -> notFound(key));
-              T next = change.apply(type.cast(table.codec().object(found)));
-              notNullRow(next);
-              if (!table.model().keyOf(table.codec().document(next)).equals(at)) {
-                throw new E2dbException(
-                    Reason.BAD_VALUE,
-                    table.model().typeName(),
-                    "a change gave the row another key; insert a new row, and delete this one");
-              }
-              return attempt.update(table, next).orElseThrow(() -> notFound(key));
-            }));
+        scope.write(attempt -> {
+          Map<String, Object> found = attempt.row(table, at).orElseThrow(() -> notFound(key));
+          T next = change.apply(type.cast(table.codec().object(found)));
+          notNullRow(next);
+          if (!table.model().keyOf(table.codec().document(next)).equals(at)) {
+            throw new E2dbException(
+                Reason.BAD_VALUE,
+                table.model().typeName(),
+                "a change gave the row another key; insert a new row, and delete this one");
+          }
+          return attempt.update(table, next).orElseThrow(() -> notFound(key));
+        }));
   }
 
   private void notNullRow(T row) {
@@ -130,12 +127,11 @@ final class TableView<T> implements E2dbTable<T> {
     notNullRow(row);
     var at = table.model().keyOf(table.codec().document(row));
     return type.cast(
-        scope.write(
-            attempt ->
-                attempt
-                    .row(table, at)
-                    .map(table.codec()::object)
-                    .orElseGet(() -> attempt.insert(table, row))));
+        scope.write(attempt ->
+            attempt
+                .row(table, at)
+                .map(table.codec()::object)
+                .orElseGet(() -> attempt.insert(table, row))));
   }
 
   @Override
@@ -246,11 +242,10 @@ final class TableView<T> implements E2dbTable<T> {
     GoImport rows = new GoImport(source, table.model().struct());
     try (BulkWriter<T> bulk = bulk()) {
       long count = rows.read(scope.etcd(), row -> bulk.upsert(type.cast(row)));
-      scope.write(
-          attempt -> {
-            attempt.numberAfter(table, rows.lastNumber());
-            return 0L;
-          });
+      scope.write(attempt -> {
+        attempt.numberAfter(table, rows.lastNumber());
+        return 0L;
+      });
       return count;
     }
   }

@@ -41,12 +41,11 @@ class CacheTest {
   void open(E2dbConfig config) {
     db = E2db.connect(config);
     hosts = db.table(Host.class);
-    db.execute(
-        tx -> {
-          for (int i = 0; i < 12; i++) {
-            tx.in(hosts).insert(new Host(i, "h" + i, "z" + i % 3, 100 - i));
-          }
-        });
+    db.execute(tx -> {
+      for (int i = 0; i < 12; i++) {
+        tx.in(hosts).insert(new Host(i, "h" + i, "z" + i % 3, 100 - i));
+      }
+    });
   }
 
   @AfterEach
@@ -75,11 +74,10 @@ class CacheTest {
       assertEquals(hosts.get(3), cache.get(3));
       hosts.delete(3);
       // One row takes the unique name that the other one gives up.
-      db.execute(
-          tx -> {
-            tx.in(hosts).update(new Host(5, "was-h5", "z9", 1));
-            tx.in(hosts).update(new Host(1, "h5", "z1", 1));
-          });
+      db.execute(tx -> {
+        tx.in(hosts).update(new Host(5, "was-h5", "z9", 1));
+        tx.in(hosts).update(new Host(1, "h5", "z1", 1));
+      });
       hosts.insert(new Host(50, "h50", "z1", 7));
       agree(cache);
       assertEquals(Optional.empty(), cache.get(3));

@@ -79,12 +79,11 @@ class LiveTest {
     try (E2db db = E2db.connect(config)) {
       E2dbTable<Setting> settings = db.table(Setting.class);
       Live<Setting> live = settings.live(DEFAULT);
-      live.onChange(
-          now -> {
-            if (now.value() == 2) {
-              throw new AssertionError("2");
-            }
-          });
+      live.onChange(now -> {
+        if (now.value() == 2) {
+          throw new AssertionError("2");
+        }
+      });
       live.onChange(now -> seen.add(now.value()));
       settings.upsert(new Setting("a", 2));
       settings.upsert(new Setting("a", 3));

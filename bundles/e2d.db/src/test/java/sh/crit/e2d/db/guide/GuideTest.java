@@ -154,11 +154,10 @@ class GuideTest {
     List<String> seen = new ArrayList<>();
     MeterRegistry registry = (name, tags) -> time -> seen.add(name + List.of(tags));
     E2dbConfig measured =
-        config.withListener(
-            call ->
-                registry
-                    .timer("e2db", "table", call.table(), "kind", call.kind().name())
-                    .record(call.duration()));
+        config.withListener(call ->
+            registry
+                .timer("e2db", "table", call.table(), "kind", call.kind().name())
+                .record(call.duration()));
     try (E2db db = E2db.connect(measured)) {
       db.table(Job.class).count();
     }
@@ -233,14 +232,13 @@ class GuideTest {
     accounts.insert(new Account("ann", 100));
     accounts.insert(new Account("bob", 0));
 
-    db.execute(
-        tx -> {
-          E2dbTable<Account> inside = tx.in(accounts);
-          Account from = inside.get("ann").orElseThrow();
-          Account to = inside.get("bob").orElseThrow();
-          inside.update(new Account("ann", from.balance() - 30));
-          inside.update(new Account("bob", to.balance() + 30));
-        });
+    db.execute(tx -> {
+      E2dbTable<Account> inside = tx.in(accounts);
+      Account from = inside.get("ann").orElseThrow();
+      Account to = inside.get("bob").orElseThrow();
+      inside.update(new Account("ann", from.balance() - 30));
+      inside.update(new Account("bob", to.balance() + 30));
+    });
 
     assertEquals(70, accounts.get("ann").orElseThrow().balance());
     Account changed = accounts.update("ann", now -> new Account("ann", now.balance() + 1));
@@ -283,11 +281,10 @@ class GuideTest {
     Optional<HeldLock> free = db.locks().acquire("nightly", Duration.ofSeconds(10));
     if (free.isPresent()) {
       try (HeldLock lock = free.get()) {
-        db.execute(
-            tx -> {
-              tx.holding(lock);
-              tx.in(jobs).upsert(new Job("report", "done by " + lock.token()));
-            });
+        db.execute(tx -> {
+          tx.holding(lock);
+          tx.in(jobs).upsert(new Job("report", "done by " + lock.token()));
+        });
       }
     }
     Job first = jobs.getOrInsert(new Job("cleanup", "new"));

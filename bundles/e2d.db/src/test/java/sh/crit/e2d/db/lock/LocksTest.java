@@ -127,23 +127,21 @@ class LocksTest {
   @Test
   void aTransactionCommitsOnlyWhileTheLockIsHeld() {
     try (HeldLock lock = db.locks(Duration.ofMinutes(10)).acquire("guard", LONG).orElseThrow()) {
-      db.execute(
-          tx -> {
-            tx.holding(lock);
-            tx.in(orders).insert(new Order("a", lock.token()));
-          });
+      db.execute(tx -> {
+        tx.holding(lock);
+        tx.in(orders).insert(new Order("a", lock.token()));
+      });
       E2dbException lost =
           assertThrows(
               E2dbException.class,
               () ->
-                  db.execute(
-                      tx -> {
-                        tx.holding(lock);
-                        tx.in(orders).insert(new Order("b", lock.token()));
-                        // As if the lease expired here, before the holder is notified.
-                        etcd.etcdctl("del", "--prefix", "/e2db/" + config.namespace() + "/lock/");
-                        assertTrue(lock.isHeld());
-                      }));
+                  db.execute(tx -> {
+                    tx.holding(lock);
+                    tx.in(orders).insert(new Order("b", lock.token()));
+                    // As if the lease expired here, before the holder is notified.
+                    etcd.etcdctl("del", "--prefix", "/e2db/" + config.namespace() + "/lock/");
+                    assertTrue(lock.isHeld());
+                  }));
       assertEquals(Reason.LOCK_LOST, lost.reason());
       assertEquals(1, orders.count());
     }
@@ -195,10 +193,9 @@ class LocksTest {
   void closingTheDatabaseReleasesItsLocks() {
     CompletableFuture<String> notice = new CompletableFuture<>();
     HeldLock left = take(db, "left");
-    left.onLoss(
-        cause -> {
-          throw new AssertionError("a mistake of the holder");
-        });
+    left.onLoss(cause -> {
+      throw new AssertionError("a mistake of the holder");
+    });
     left.onLoss(null);
     left.onLoss(cause -> throwUnchecked(new IOException("as in Kotlin")));
     left.onLoss(notice::complete);

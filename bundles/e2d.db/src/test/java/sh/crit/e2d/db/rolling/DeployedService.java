@@ -68,13 +68,12 @@ final class DeployedService<T extends Item> implements AutoCloseable {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              watch.next(Duration.ofMillis(1)).ifPresent(this::apply);
-              assertEquals(expected, List.copyOf(watched.values()), "watch");
-              assertEquals(expected, cache.list(table.query()), "cache");
-              assertEquals(release.row().apply(rows.getOrDefault(0, DEFAULT)), live.get(), "live");
-            });
+        .untilAsserted(() -> {
+          watch.next(Duration.ofMillis(1)).ifPresent(this::apply);
+          assertEquals(expected, List.copyOf(watched.values()), "watch");
+          assertEquals(expected, cache.list(table.query()), "cache");
+          assertEquals(release.row().apply(rows.getOrDefault(0, DEFAULT)), live.get(), "live");
+        });
     query.verify(expected, cache.list(query.on(table)));
   }
 

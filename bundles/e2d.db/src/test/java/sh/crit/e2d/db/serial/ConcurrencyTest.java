@@ -125,15 +125,14 @@ class ConcurrencyTest {
   private static void prepare(Client client) {
     client
         .db()
-        .execute(
-            tx -> {
-              for (int i = 0; i < ACCOUNTS; i++) {
-                tx.in(client.checking()).insert(new Checking(i, MONEY, 0, ""));
-                tx.in(client.savings()).insert(new Savings(i, MONEY, 0, ""));
-              }
-              tx.in(client.counters()).insert(new Counter("all", 0, 0, ""));
-              tx.in(client.counters()).insert(new Counter("notes", 0, 0, ""));
-            });
+        .execute(tx -> {
+          for (int i = 0; i < ACCOUNTS; i++) {
+            tx.in(client.checking()).insert(new Checking(i, MONEY, 0, ""));
+            tx.in(client.savings()).insert(new Savings(i, MONEY, 0, ""));
+          }
+          tx.in(client.counters()).insert(new Counter("all", 0, 0, ""));
+          tx.in(client.counters()).insert(new Counter("notes", 0, 0, ""));
+        });
   }
 
   private Void write(Client client, int writer) {
@@ -176,11 +175,10 @@ class ConcurrencyTest {
   private Done note(Client client, String by, Done[] doing) {
     return client
         .db()
-        .transact(
-            tx -> {
-              tx.in(client.notes()).insert(new Note(0, by));
-              return increment(tx, client, "notes", by, doing);
-            });
+        .transact(tx -> {
+          tx.in(client.notes()).insert(new Note(0, by));
+          return increment(tx, client, "notes", by, doing);
+        });
   }
 
   private static Done count(Client client, String name, Done[] doing) {
@@ -206,49 +204,46 @@ class ConcurrencyTest {
   private static Done readOnly(Client client, String name) {
     return client
         .db()
-        .transact(
-            tx -> {
-              List<Checking> checking = tx.in(client.checking()).all();
-              List<Savings> savings = tx.in(client.savings()).query().orderBy("balance").list();
-              Set<Version> read = new HashSet<>();
-              checking.forEach(c -> read.add(new Version("c" + c.id(), c.version())));
-              savings.forEach(s -> read.add(new Version("s" + s.id(), s.version())));
-              long sum =
-                  checking.stream().mapToLong(Checking::balance).sum()
-                      + savings.stream().mapToLong(Savings::balance).sum();
-              assertEquals(2 * ACCOUNTS * MONEY, sum);
-              Counter notes = tx.in(client.counters()).get("notes").orElseThrow();
-              assertEquals(notes.value(), tx.in(client.notes()).count());
-              read.add(new Version("notes", notes.version()));
-              return new Done(name, read, Set.of());
-            });
+        .transact(tx -> {
+          List<Checking> checking = tx.in(client.checking()).all();
+          List<Savings> savings = tx.in(client.savings()).query().orderBy("balance").list();
+          Set<Version> read = new HashSet<>();
+          checking.forEach(c -> read.add(new Version("c" + c.id(), c.version())));
+          savings.forEach(s -> read.add(new Version("s" + s.id(), s.version())));
+          long sum =
+              checking.stream().mapToLong(Checking::balance).sum()
+                  + savings.stream().mapToLong(Savings::balance).sum();
+          assertEquals(2 * ACCOUNTS * MONEY, sum);
+          Counter notes = tx.in(client.counters()).get("notes").orElseThrow();
+          assertEquals(notes.value(), tx.in(client.notes()).count());
+          read.add(new Version("notes", notes.version()));
+          return new Done(name, read, Set.of());
+        });
   }
 
   private static Done transfer(Client client, String name, long seed, Done[] doing) {
     return client
         .db()
-        .transact(
-            tx -> {
-              Random random = new Random(seed);
-              int from = random.nextInt(ACCOUNTS);
-              int to = random.nextInt(ACCOUNTS);
-              long amount = random.nextInt(50);
-              Checking c = tx.in(client.checking()).get(from).orElseThrow();
-              Savings s = tx.in(client.savings()).get(to).orElseThrow();
-              tx.in(client.checking())
-                  .update(new Checking(from, c.balance() - amount, c.version() + 1, name));
-              tx.in(client.savings())
-                  .update(new Savings(to, s.balance() + amount, s.version() + 1, name));
-              doing[0] =
-                  new Done(
-                      name,
-                      Set.of(
-                          new Version("c" + from, c.version()), new Version("s" + to, s.version())),
-                      Set.of(
-                          new Version("c" + from, c.version() + 1),
-                          new Version("s" + to, s.version() + 1)));
-              return doing[0];
-            });
+        .transact(tx -> {
+          Random random = new Random(seed);
+          int from = random.nextInt(ACCOUNTS);
+          int to = random.nextInt(ACCOUNTS);
+          long amount = random.nextInt(50);
+          Checking c = tx.in(client.checking()).get(from).orElseThrow();
+          Savings s = tx.in(client.savings()).get(to).orElseThrow();
+          tx.in(client.checking())
+              .update(new Checking(from, c.balance() - amount, c.version() + 1, name));
+          tx.in(client.savings())
+              .update(new Savings(to, s.balance() + amount, s.version() + 1, name));
+          doing[0] =
+              new Done(
+                  name,
+                  Set.of(new Version("c" + from, c.version()), new Version("s" + to, s.version())),
+                  Set.of(
+                      new Version("c" + from, c.version() + 1),
+                      new Version("s" + to, s.version() + 1)));
+          return doing[0];
+        });
   }
 
   private void check(Client client) {

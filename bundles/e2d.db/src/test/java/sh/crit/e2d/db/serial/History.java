@@ -46,10 +46,9 @@ public final class History {
     for (Done done : open) {
       boolean applied =
           done.wrote().stream()
-              .allMatch(
-                  version ->
-                      !known.contains(version)
-                          && last.getOrDefault(version.row(), 0L) >= version.number());
+              .allMatch(version ->
+                  !known.contains(version)
+                      && last.getOrDefault(version.row(), 0L) >= version.number());
       if (applied) {
         known.addAll(done.wrote());
         all.add(done);

@@ -25,12 +25,11 @@ public final class RealCluster implements AutoCloseable {
   public RealCluster(Path dir) {
     members = Stream.of("one", "two", "three").map(n -> new RealEtcd(n, dir, "http")).toList();
     tickets = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    members.forEach(
-        member ->
-            member
-                .with("--unsafe-no-fsync")
-                .with("--heartbeat-interval=50")
-                .with("--election-timeout=500"));
+    members.forEach(member ->
+        member
+            .with("--unsafe-no-fsync")
+            .with("--heartbeat-interval=50")
+            .with("--election-timeout=500"));
     members.forEach(member -> member.start("new", tickets));
     members.forEach(RealEtcd::awaitServing);
   }

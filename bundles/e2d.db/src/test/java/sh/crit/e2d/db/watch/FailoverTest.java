@@ -61,11 +61,10 @@ class FailoverTest {
       assertEquals(ROWS, cache.count(events.query()));
 
       assertTrue(lock.isHeld());
-      reader.execute(
-          tx -> {
-            tx.holding(lock);
-            tx.in(reader.table(Event.class)).insert(new Event(ROWS));
-          });
+      reader.execute(tx -> {
+        tx.holding(lock);
+        tx.in(reader.table(Event.class)).insert(new Event(ROWS));
+      });
       assertEquals("me", reader.locks().election("boss").leader().orElseThrow().value());
       boss.proclaim("still the leader");
     }

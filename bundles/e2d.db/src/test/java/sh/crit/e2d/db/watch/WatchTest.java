@@ -86,12 +86,11 @@ class WatchTest {
           List.of(new Inserted<>(job(1, "new")), new Inserted<>(job(2, "new"))), all.list());
       assertEquals(Optional.empty(), watch.next(Duration.ZERO));
 
-      db.execute(
-          tx -> {
-            tx.in(jobs).delete(1);
-            tx.in(jobs).update(job(2, "done"));
-            tx.in(jobs).insert(job(3, "new"));
-          });
+      db.execute(tx -> {
+        tx.in(jobs).delete(1);
+        tx.in(jobs).update(job(2, "done"));
+        tx.in(jobs).insert(job(3, "new"));
+      });
       jobs.delete(3);
       Changes<Job> together = next(watch);
       assertFalse(together.reset());
@@ -154,12 +153,11 @@ class WatchTest {
     String text = "x".repeat(150_000);
     for (int i = 0; i < 4; i++) {
       int round = i;
-      db.execute(
-          tx -> {
-            for (int id = 0; id < 7; id++) {
-              tx.in(table).upsert(new Large(id, round, text));
-            }
-          });
+      db.execute(tx -> {
+        for (int id = 0; id < 7; id++) {
+          tx.in(table).upsert(new Large(id, round, text));
+        }
+      });
     }
     try (Watch<Large> watch = table.query().watch(begin)) {
       for (int i = 0; i < 4; i++) {
@@ -188,11 +186,10 @@ class WatchTest {
       proxy.mend();
       long revision = near.revision();
       await()
-          .until(
-              () -> {
-                assertEquals(Optional.empty(), watch.next(Duration.ofMillis(50)));
-                return watch.revision() >= revision;
-              });
+          .until(() -> {
+            assertEquals(Optional.empty(), watch.next(Duration.ofMillis(50)));
+            return watch.revision() >= revision;
+          });
       near.table(Job.class).insert(job(1, "new"));
       assertFalse(next(watch).reset());
     }

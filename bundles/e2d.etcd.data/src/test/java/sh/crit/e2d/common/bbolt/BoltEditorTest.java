@@ -70,11 +70,10 @@ class BoltEditorTest {
     SortedMap<String, String> content = new TreeMap<>();
     try (BoltFile file = BoltFile.open(database)) {
       BoltBucket bucket = file.root().bucket(name).orElseThrow();
-      bucket.passTo(
-          (bytes, at, key, value) ->
-              content.put(
-                  new String(bytes, at, key, StandardCharsets.UTF_8),
-                  new String(bytes, at + key, value, StandardCharsets.UTF_8)));
+      bucket.passTo((bytes, at, key, value) ->
+          content.put(
+              new String(bytes, at, key, StandardCharsets.UTF_8),
+              new String(bytes, at + key, value, StandardCharsets.UTF_8)));
       assertEquals(
           !content.isEmpty(), !content.isEmpty() && bucket.get(content.firstKey()).isPresent());
     }

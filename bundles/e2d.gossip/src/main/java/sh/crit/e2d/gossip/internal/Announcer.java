@@ -99,11 +99,10 @@ final class Announcer {
 
   /** This node has begun to listen. */
   void listening() {
-    worker.run(
-        () -> {
-          unjoinedPeers.reset();
-          sendToUnjoined();
-        });
+    worker.run(() -> {
+      unjoinedPeers.reset();
+      sendToUnjoined();
+    });
   }
 
   /** Addresses have become known. */
@@ -113,11 +112,10 @@ final class Announcer {
 
   /** Sends to one peer, which may not be in view. */
   void announceTo(Group.Peer peer) {
-    worker.run(
-        () ->
-            membership
-                .group()
-                .ifPresent(group -> message().ifPresent(bytes -> send(group, peer, bytes))));
+    worker.run(() ->
+        membership
+            .group()
+            .ifPresent(group -> message().ifPresent(bytes -> send(group, peer, bytes))));
   }
 
   void close() {

@@ -86,11 +86,10 @@ final class GroupJoiner {
 
   void seeds(List<HostPort> addresses) {
     seeds = List.copyOf(addresses);
-    names.run(
-        () -> {
-          resolve();
-          worker.run(this::ensureJoined);
-        });
+    names.run(() -> {
+      resolve();
+      worker.run(this::ensureJoined);
+    });
   }
 
   List<HostPort> currentSeeds() {

@@ -48,11 +48,10 @@ final class UnjoinedPeers {
     long now = clock.getAsLong();
     knownSince.keySet().retainAll(known);
     return known.stream()
-        .filter(
-            address -> {
-              long since = knownSince.computeIfAbsent(address, unknown -> now);
-              return now - since < PERIOD.toNanos() || active.contains(address);
-            })
+        .filter(address -> {
+          long since = knownSince.computeIfAbsent(address, unknown -> now);
+          return now - since < PERIOD.toNanos() || active.contains(address);
+        })
         .toList();
   }
 }

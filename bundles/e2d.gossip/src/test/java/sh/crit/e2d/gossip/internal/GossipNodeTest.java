@@ -194,13 +194,12 @@ class GossipNodeTest {
 
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              Set<Thread> left = new HashSet<>(Thread.getAllStackTraces().keySet());
-              left.removeAll(before);
-              left.removeIf(thread -> thread.getName().startsWith("awaitility"));
-              assertEquals(Set.of(), left);
-            });
+        .untilAsserted(() -> {
+          Set<Thread> left = new HashSet<>(Thread.getAllStackTraces().keySet());
+          left.removeAll(before);
+          left.removeIf(thread -> thread.getName().startsWith("awaitility"));
+          assertEquals(Set.of(), left);
+        });
     assertEquals(ports, Sockets.listening());
   }
 }

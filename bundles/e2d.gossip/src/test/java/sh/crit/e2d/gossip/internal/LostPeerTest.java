@@ -148,10 +148,8 @@ class LostPeerTest {
 
   private static boolean renewedBy(GossipNode node, String peer, long since, Duration by) {
     return node.sightings().stream()
-        .anyMatch(
-            sighting ->
-                sighting.info().name().equals(peer)
-                    && sighting.heardNanos() - since > by.toNanos());
+        .anyMatch(sighting ->
+            sighting.info().name().equals(peer) && sighting.heardNanos() - since > by.toNanos());
   }
 
   private String echo() {

@@ -242,13 +242,12 @@ class SecuredGossipContractTest extends GossipContractTest {
     ours.forEach(this::stop);
     await()
         .atMost(PATIENCE)
-        .untilAsserted(
-            () -> {
-              Set<Thread> left = new HashSet<>(Thread.getAllStackTraces().keySet());
-              left.removeAll(threads);
-              left.removeIf(thread -> thread.getName().startsWith("awaitility"));
-              assertEquals(Set.of(), left);
-            });
+        .untilAsserted(() -> {
+          Set<Thread> left = new HashSet<>(Thread.getAllStackTraces().keySet());
+          left.removeAll(threads);
+          left.removeIf(thread -> thread.getName().startsWith("awaitility"));
+          assertEquals(Set.of(), left);
+        });
     assertEquals(before, Sockets.listening());
   }
 }

@@ -73,14 +73,13 @@ class StalledWriteTest {
     server.setReceiveBufferSize(64 * 1024);
     server.bind(new InetSocketAddress(LOOPBACK, 0));
     FutureTask<Socket> peer =
-        new FutureTask<>(
-            () -> {
-              Socket accepted = server.accept();
-              if (accepted instanceof SSLSocket secured) {
-                secured.startHandshake();
-              }
-              return accepted;
-            });
+        new FutureTask<>(() -> {
+          Socket accepted = server.accept();
+          if (accepted instanceof SSLSocket secured) {
+            secured.startHandshake();
+          }
+          return accepted;
+        });
     new Thread(peer).start();
     Socket link = closing(links.createSocket("test"));
     link.setSendBufferSize(64 * 1024);
@@ -113,22 +112,20 @@ class StalledWriteTest {
     Connection slow = connect(listening(Optional.empty()), Optional.empty());
     byte[] message = new byte[8 << 20];
     FutureTask<Integer> writing =
-        new FutureTask<>(
-            () -> {
-              slow.link().getOutputStream().write(message);
-              return message.length;
-            });
+        new FutureTask<>(() -> {
+          slow.link().getOutputStream().write(message);
+          return message.length;
+        });
     new Thread(writing).start();
 
     int[] received = {0};
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(150))
-        .until(
-            () -> {
-              received[0] += slow.peer().getInputStream().readNBytes(256 * 1024).length;
-              return received[0] == message.length || slow.link().isClosed();
-            });
+        .until(() -> {
+          received[0] += slow.peer().getInputStream().readNBytes(256 * 1024).length;
+          return received[0] == message.length || slow.link().isClosed();
+        });
 
     assertEquals(message.length, writing.get());
   }

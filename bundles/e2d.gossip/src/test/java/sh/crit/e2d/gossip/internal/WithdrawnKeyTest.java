@@ -64,9 +64,8 @@ class WithdrawnKeyTest {
     long now = System.nanoTime();
     await()
         .atMost(PATIENCE)
-        .until(
-            () ->
-                a.sightings().stream()
-                    .anyMatch(s -> s.info().name().equals("b") && s.heardNanos() > now));
+        .until(() ->
+            a.sightings().stream()
+                .anyMatch(s -> s.info().name().equals("b") && s.heardNanos() > now));
   }
 }

@@ -78,10 +78,8 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   /** What discovery lacks, such as credentials, for a node that starts nevertheless. */
   static List<ConfigurationProblem> tolerated(LoadResult read) {
     return read.problems().stream()
-        .map(
-            each ->
-                new ConfigurationProblem(
-                    each.code(), each.origin(), each.message() + "; " + STARTS))
+        .map(each ->
+            new ConfigurationProblem(each.code(), each.origin(), each.message() + "; " + STARTS))
         .toList();
   }
 

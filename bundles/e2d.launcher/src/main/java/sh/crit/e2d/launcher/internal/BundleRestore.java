@@ -120,12 +120,11 @@ final class BundleRestore {
         .replace("\ufeff", "")
         .lines()
         .findFirst()
-        .orElseThrow(
-            () ->
-                refused(
-                    ErrorCode.BAD_USAGE,
-                    "the bundle needs its passphrase; give --passphrase-file FILE, or set "
-                        + VARIABLE));
+        .orElseThrow(() ->
+            refused(
+                ErrorCode.BAD_USAGE,
+                "the bundle needs its passphrase; give --passphrase-file FILE, or set "
+                    + VARIABLE));
   }
 
   /**
@@ -339,18 +338,17 @@ final class BundleRestore {
               + "; etcd.binary selects another");
     }
     of.plugins()
-        .forEach(
-            (file, version) -> {
-              if (!Files.exists(around.layout().plugins().resolve(file))) {
-                notes.add(
-                    "the old node had the plugin "
-                        + file
-                        + " "
-                        + version
-                        + "; copy it to "
-                        + around.layout().plugins());
-              }
-            });
+        .forEach((file, version) -> {
+          if (!Files.exists(around.layout().plugins().resolve(file))) {
+            notes.add(
+                "the old node had the plugin "
+                    + file
+                    + " "
+                    + version
+                    + "; copy it to "
+                    + around.layout().plugins());
+          }
+        });
     return notes;
   }
 

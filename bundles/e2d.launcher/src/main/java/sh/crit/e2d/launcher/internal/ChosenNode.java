@@ -38,10 +38,9 @@ final class ChosenNode implements StoredSettings.Loader {
     this.choice = choice;
     this.service =
         SystemService.installed()
-            .filter(
-                each ->
-                    LibraryChecker.source(choice) instanceof ConfigurationSource.File file
-                        && file.is(each.file()));
+            .filter(each ->
+                LibraryChecker.source(choice) instanceof ConfigurationSource.File file
+                    && file.is(each.file()));
     this.environment = service.map(each -> each.environment(ofCaller)).orElse(ofCaller);
     this.checker = new LibraryChecker(layout, environment);
   }
@@ -54,9 +53,8 @@ final class ChosenNode implements StoredSettings.Loader {
 
   /** The configured data directory; empty if this node is not the service. */
   Optional<Path> dataDirOfService() {
-    return service.flatMap(
-        any ->
-            new ConfigurationLoader(Set.of()).dataDir(LibraryChecker.source(choice), environment));
+    return service.flatMap(any ->
+        new ConfigurationLoader(Set.of()).dataDir(LibraryChecker.source(choice), environment));
   }
 
   ConfigurationChecker.Checked read() throws E2dException {

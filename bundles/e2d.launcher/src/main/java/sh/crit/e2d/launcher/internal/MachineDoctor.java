@@ -98,17 +98,15 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     return checked
         .location()
         .awaited()
-        .map(
-            data ->
-                new Finding(
-                    node,
-                    "disk",
-                    Result.FAILED,
-                    "a node would wait for " + data.line(),
-                    StartWait.action(data.code())))
-        .orElseGet(
-            () ->
-                new DiskCheck(checked.files().home(), checked.configuration().timers()).run(node));
+        .map(data ->
+            new Finding(
+                node,
+                "disk",
+                Result.FAILED,
+                "a node would wait for " + data.line(),
+                StartWait.action(data.code())))
+        .orElseGet(() ->
+            new DiskCheck(checked.files().home(), checked.configuration().timers()).run(node));
   }
 
   /** A failure is only a warning, because the service may have other credentials. */
@@ -127,12 +125,11 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
         .fromJson(answer.toString(StandardCharsets.UTF_8), DoctorView.class)
         .findings()
         .stream()
-        .map(
-            each ->
-                each.result() == Result.FAILED
-                    ? new Finding(
-                        node, each.check(), Result.WARNING, each.detail(), each.remedy() + caveat)
-                    : new Finding(node, each.check(), each.result(), each.detail(), each.remedy()))
+        .map(each ->
+            each.result() == Result.FAILED
+                ? new Finding(
+                    node, each.check(), Result.WARNING, each.detail(), each.remedy() + caveat)
+                : new Finding(node, each.check(), each.result(), each.detail(), each.remedy()))
         .toList();
   }
 
@@ -179,9 +176,8 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     int port = configuration.network().gossip().port();
     try {
       return call.flag("--peers")
-          .map(
-              list ->
-                  Stream.of(list.split(",", -1)).map(each -> HostPort.parse(each, port)).toList())
+          .map(list ->
+              Stream.of(list.split(",", -1)).map(each -> HostPort.parse(each, port)).toList())
           .orElse(configuration.get(Keys.INITIAL_PEERS));
     } catch (IllegalArgumentException e) {
       throw CommandParser.usage("--peers must be HOST[:PORT],...: " + e.getMessage());

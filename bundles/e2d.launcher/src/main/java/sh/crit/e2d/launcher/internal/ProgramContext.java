@@ -125,14 +125,12 @@ final class ProgramContext {
       return Optional.empty();
     }
     return SystemService.installed()
-        .filter(
-            service ->
-                SystemService.isRoot() || service.user().equals(System.getProperty("user.name")))
+        .filter(service ->
+            SystemService.isRoot() || service.user().equals(System.getProperty("user.name")))
         .map(SystemService::file)
-        .filter(
-            file ->
-                Files.exists(file)
-                    || NodeProcesses.dataDir(SystemService.HOME, Optional.of(file)).isPresent());
+        .filter(file ->
+            Files.exists(file)
+                || NodeProcesses.dataDir(SystemService.HOME, Optional.of(file)).isPresent());
   }
 
   /** Makes a file the default of later commands, or warns that they need -c. */

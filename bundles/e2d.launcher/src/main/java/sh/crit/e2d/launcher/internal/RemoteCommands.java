@@ -186,11 +186,8 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
   private int upgrade(Call call) throws E2dException {
     List<String> etcd =
         call.arguments().stream()
-            .map(
-                word ->
-                    Order.Upgrade.isVersion(word)
-                        ? word
-                        : context.around().resolve(word).toString())
+            .map(word ->
+                Order.Upgrade.isVersion(word) ? word : context.around().resolve(word).toString())
             .toList();
     return ask(new Call(call.name(), etcd, call.flags()));
   }
@@ -205,13 +202,12 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
     List<String> flags = new ArrayList<>();
     for (Flag flag : command.flags()) {
       call.flag(flag.longName())
-          .ifPresent(
-              value -> {
-                flags.add(flag.longName());
-                if (!flag.value().isEmpty()) {
-                  flags.add(placed(flag.value(), value));
-                }
-              });
+          .ifPresent(value -> {
+            flags.add(flag.longName());
+            if (!flag.value().isEmpty()) {
+              flags.add(placed(flag.value(), value));
+            }
+          });
     }
     // The node repeats the file in the line that confirms a plan, which could reach another node.
     call.flag("--config")

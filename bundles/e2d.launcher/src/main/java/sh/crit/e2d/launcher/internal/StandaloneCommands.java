@@ -75,10 +75,9 @@ record StandaloneCommands(ProgramContext context) implements ProgramCommand {
     return loaded
         .configuration()
         .get(Keys.COMPANION_ETCD_WAL_DIR)
-        .filter(
-            wal ->
-                !data.map(dir -> wal.equals(dir.resolve("member/wal")))
-                    .orElse(wal.endsWith("member/wal")));
+        .filter(wal ->
+            !data.map(dir -> wal.equals(dir.resolve("member/wal")))
+                .orElse(wal.endsWith("member/wal")));
   }
 
   private static boolean needsNode(Call call) {

@@ -82,10 +82,8 @@ class MachineDoctorTest {
   void threeMachinesTryAllPortsAndLeaveNothing() {
     List<CompletableFuture<Printed>> runs =
         Stream.of(0, 1, 2)
-            .map(
-                node ->
-                    CompletableFuture.supplyAsync(
-                        () -> doctor(node), task -> new Thread(task).start()))
+            .map(node ->
+                CompletableFuture.supplyAsync(() -> doctor(node), task -> new Thread(task).start()))
             .toList();
     Printed first = runs.stream().map(CompletableFuture::join).toList().get(0);
     assertTrue(

@@ -150,11 +150,10 @@ class SignalsIT {
     await()
         .atMost(LONG)
         .pollInterval(Duration.ofMillis(200))
-        .until(
-            () -> {
-              appliance.destroy();
-              return !appliance.isAlive();
-            });
+        .until(() -> {
+          appliance.destroy();
+          return !appliance.isAlive();
+        });
   }
 
   private void reach(Process appliance, String moment) throws IOException {
@@ -162,12 +161,11 @@ class SignalsIT {
         .atMost(LONG)
         .pollInterval(Duration.ofMillis(1))
         .pollDelay(Duration.ZERO)
-        .until(
-            () ->
-                !appliance.isAlive()
-                    || (moment.equals("is up")
-                        ? log().contains("ms after exec")
-                        : Files.exists(directory.resolve(moment))));
+        .until(() ->
+            !appliance.isAlive()
+                || (moment.equals("is up")
+                    ? log().contains("ms after exec")
+                    : Files.exists(directory.resolve(moment))));
     assertTrue(appliance.isAlive(), "ended before " + moment + ": " + log());
   }
 

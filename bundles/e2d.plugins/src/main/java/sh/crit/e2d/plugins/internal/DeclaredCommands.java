@@ -49,12 +49,11 @@ record DeclaredCommands(List<Declaration> refused) {
   List<String> leftOut(Bundle bundle) {
     return declaredBy(bundle).stream()
         .filter(refused::contains)
-        .map(
-            each ->
-                "has the command '%s', which is left out because its name is %s"
-                    .formatted(
-                        each.name(),
-                        each.isWellNamed() ? "taken" : "not one or two words in lower case"))
+        .map(each ->
+            "has the command '%s', which is left out because its name is %s"
+                .formatted(
+                    each.name(),
+                    each.isWellNamed() ? "taken" : "not one or two words in lower case"))
         .toList();
   }
 }

@@ -98,12 +98,11 @@ final class InstalledPlugins {
       if (each.deployment().isModified()) {
         remove(name);
         Optional.ofNullable(entries.get(each.file()))
-            .ifPresent(
-                entry ->
-                    entry.refuse(
-                        each.deployment().isUninstalled()
-                            ? "was uninstalled manually; copy it here again, or restart the node"
-                            : "did not start with the node; e2d's own bundle is used"));
+            .ifPresent(entry ->
+                entry.refuse(
+                    each.deployment().isUninstalled()
+                        ? "was uninstalled manually; copy it here again, or restart the node"
+                        : "did not start with the node; e2d's own bundle is used"));
       }
     }
   }
@@ -196,12 +195,11 @@ final class InstalledPlugins {
   private Optional<String> conflict(BundleIdentity identity) {
     return deployer
         .conflict(identity)
-        .or(
-            () ->
-                installed.entrySet().stream()
-                    .filter(each -> !each.getKey().equals(identity.symbolicName()))
-                    .flatMap(each -> conflict(identity, each.getValue()).stream())
-                    .findFirst());
+        .or(() ->
+            installed.entrySet().stream()
+                .filter(each -> !each.getKey().equals(identity.symbolicName()))
+                .flatMap(each -> conflict(identity, each.getValue()).stream())
+                .findFirst());
   }
 
   private static Optional<String> conflict(BundleIdentity identity, Installed each) {
@@ -246,14 +244,13 @@ final class InstalledPlugins {
   private void reportRefusal(PluginFile entry) {
     entry
         .refused()
-        .ifPresent(
-            refused ->
-                entry.report(
-                    refused.state(),
-                    refused.reason()
-                        + of(entry.file())
-                            .map(d -> "; " + d.content().version() + " stays active")
-                            .orElse("")));
+        .ifPresent(refused ->
+            entry.report(
+                refused.state(),
+                refused.reason()
+                    + of(entry.file())
+                        .map(d -> "; " + d.content().version() + " stays active")
+                        .orElse("")));
   }
 
   private static String replaces(Deployment deployment) {

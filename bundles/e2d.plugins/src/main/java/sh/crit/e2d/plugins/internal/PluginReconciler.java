@@ -115,15 +115,9 @@ final class PluginReconciler {
     for (PluginFile entry : files.values()) {
       entry
           .last()
-          .map(
-              p ->
-                  new Plugin(
-                      p.file(),
-                      p.identity(),
-                      p.state(),
-                      p.reason(),
-                      p.since(),
-                      installed.of(p.file())))
+          .map(p ->
+              new Plugin(
+                  p.file(), p.identity(), p.state(), p.reason(), p.since(), installed.of(p.file())))
           .ifPresent(all::add);
     }
     return List.copyOf(all);

@@ -48,10 +48,9 @@ final class UnsatisfiedComponents {
       if (runtime != null) {
         runtime
             .getComponentDescriptionDTOs(bundle)
-            .forEach(
-                each ->
-                    (failures ? failure(runtime, each) : reason(runtime, each))
-                        .ifPresent(reasons::add));
+            .forEach(each ->
+                (failures ? failure(runtime, each) : reason(runtime, each))
+                    .ifPresent(reasons::add));
         context.ungetService(reference);
       }
     }

@@ -56,12 +56,11 @@ final class BundleFolder implements BundleTarget, AutoCloseable {
     String url =
         settings
             .url()
-            .orElseThrow(
-                () ->
-                    BundleErrors.of(
-                        ErrorCode.BAD_USAGE,
-                        "bundle.url",
-                        "specify the FILE to write, or set bundle.url"));
+            .orElseThrow(() ->
+                BundleErrors.of(
+                    ErrorCode.BAD_USAGE,
+                    "bundle.url",
+                    "specify the FILE to write, or set bundle.url"));
     // The settings of an S3 server follow the path.
     String object = url.replaceFirst("/?(\\?|$)", "/" + NAME + "$1");
     try {

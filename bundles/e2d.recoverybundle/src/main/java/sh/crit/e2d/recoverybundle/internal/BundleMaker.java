@@ -66,12 +66,11 @@ final class BundleMaker implements RecoveryBundles {
     Path secret =
         passphraseFile
             .or(now::passphraseFile)
-            .orElseThrow(
-                () ->
-                    BundleErrors.of(
-                        ErrorCode.BAD_USAGE,
-                        "passphrase",
-                        "a bundle needs a passphrase; pass --passphrase-file FILE, or set bundle.passphraseFile"));
+            .orElseThrow(() ->
+                BundleErrors.of(
+                    ErrorCode.BAD_USAGE,
+                    "passphrase",
+                    "a bundle needs a passphrase; pass --passphrase-file FILE, or set bundle.passphraseFile"));
     String passphrase = Passphrases.readStrong(secret);
     BundleSources.Maker node = sources.node();
     if (file.isPresent()) {

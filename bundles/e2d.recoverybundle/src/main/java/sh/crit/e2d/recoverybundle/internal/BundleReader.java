@@ -109,10 +109,9 @@ public final class BundleReader implements RecoveryFiles {
     TarArchiveEntry first =
         in.next(source)
             .filter(entry -> entry.getName().equals(BundleWriter.DESCRIPTION))
-            .orElseThrow(
-                () ->
-                    BundleErrors.notABundle(
-                        source, "it does not begin with " + BundleWriter.DESCRIPTION));
+            .orElseThrow(() ->
+                BundleErrors.notABundle(
+                    source, "it does not begin with " + BundleWriter.DESCRIPTION));
     String json = new String(small(in, first, source), UTF_8);
     try {
       int format = JsonParser.parseString(json).getAsJsonObject().get("format").getAsInt();

@@ -93,12 +93,11 @@ record ServiceSources(BundleContext context) implements BundleSources {
   public BackupView copy(String url, Consumer<String> progress) throws E2dException {
     part()
         .filter(part -> part.role() == StandbyView.Role.STANDBY)
-        .ifPresent(
-            part ->
-                progress.accept(
-                    "this cluster is a "
-                        + part.summary()
-                        + "; its bundle restores a cluster that accepts writes"));
+        .ifPresent(part ->
+            progress.accept(
+                "this cluster is a "
+                    + part.summary()
+                    + "; its bundle restores a cluster that accepts writes"));
     return snapshots().copy("", url, progress);
   }
 

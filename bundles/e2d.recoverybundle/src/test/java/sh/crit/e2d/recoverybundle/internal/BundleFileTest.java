@@ -292,14 +292,13 @@ class BundleFileTest {
   }
 
   private static void truncate(Path directory) {
-    assertDoesNotThrow(
-        () -> {
-          for (String name : TestSources.names(directory)) {
-            try (FileChannel file =
-                FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
-              file.truncate(1000);
-            }
-          }
-        });
+    assertDoesNotThrow(() -> {
+      for (String name : TestSources.names(directory)) {
+        try (FileChannel file =
+            FileChannel.open(directory.resolve(name), StandardOpenOption.WRITE)) {
+          file.truncate(1000);
+        }
+      }
+    });
   }
 }

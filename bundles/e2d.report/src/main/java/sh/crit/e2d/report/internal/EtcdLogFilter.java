@@ -52,11 +52,10 @@ final class EtcdLogFilter {
     return lines
         .map(ConsoleLog::asJson)
         .filter(line -> !line.startsWith("{\"level\":\"debug\""))
-        .map(
-            line ->
-                LineFilter.object(line)
-                    .map(entry -> entry(entry, redactor))
-                    .orElseGet(() -> raw(line, redactor)));
+        .map(line ->
+            LineFilter.object(line)
+                .map(entry -> entry(entry, redactor))
+                .orElseGet(() -> raw(line, redactor)));
   }
 
   private static String entry(JsonObject entry, Redactor redactor) {

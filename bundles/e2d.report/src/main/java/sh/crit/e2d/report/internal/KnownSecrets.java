@@ -40,12 +40,11 @@ final class KnownSecrets {
   KnownSecrets(Disclosure configuration, Map<String, String> environment) {
     List<String> shown = configuration.settings().stream().map(Disclosure.Shown::value).toList();
     configuration.withheld().forEach((name, value) -> add(name, value, shown));
-    environment.forEach(
-        (name, value) -> {
-          if (!OPEN_VARIABLE.matcher(name).matches() && !shown.contains(value)) {
-            add(name, value, shown);
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (!OPEN_VARIABLE.matcher(name).matches() && !shown.contains(value)) {
+        add(name, value, shown);
+      }
+    });
   }
 
   private void add(String name, String value, List<String> shown) {
@@ -59,9 +58,8 @@ final class KnownSecrets {
             .map(MatchResult::group)
             .filter(ORDINARY_WORD.asMatchPredicate().negate());
     Stream.concat(Stream.of(value.strip(), URLEncoder.encode(value, UTF_8)), pieces)
-        .filter(
-            each ->
-                each.length() >= DISTINCT && shown.stream().noneMatch(open -> open.contains(each)))
+        .filter(each ->
+            each.length() >= DISTINCT && shown.stream().noneMatch(open -> open.contains(each)))
         .forEach(secrets::add);
   }
 

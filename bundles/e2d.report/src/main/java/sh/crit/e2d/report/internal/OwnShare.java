@@ -186,9 +186,8 @@ final class OwnShare implements AutoCloseable {
   private Disclosure configuration() throws E2dException {
     return require(EffectiveConfiguration.class)
         .disclose()
-        .orElseThrow(
-            () ->
-                failure("does not know its configuration, so it cannot tell what is secret", null));
+        .orElseThrow(() ->
+            failure("does not know its configuration, so it cannot tell what is secret", null));
   }
 
   private List<String> etcdMetrics() throws E2dException {

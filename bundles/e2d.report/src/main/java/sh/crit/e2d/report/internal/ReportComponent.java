@@ -81,9 +81,8 @@ public final class ReportComponent implements Reports {
       // Without a quorum, the data still tells who is missing.
       gossip.flatMap(Gossip::published).stream()
           .flatMap(self -> self.data().members().stream())
-          .forEach(
-              each ->
-                  each.peerUrls().stream().limit(1).forEach(url -> members.put(url, each.name())));
+          .forEach(each ->
+              each.peerUrls().stream().limit(1).forEach(url -> members.put(url, each.name())));
     }
     List<ReportArchive.Source> sources = new ArrayList<>();
     sources.add(

@@ -42,22 +42,20 @@ final class ReportQuestions {
       Map<String, String> members,
       String ownPeerUrl) {
     Map<String, ReportArchive.Source> byUrl = new HashMap<>();
-    members.forEach(
-        (url, name) ->
-            byUrl.put(
-                url,
-                new ReportArchive.Source(
-                    name.isEmpty() ? url : name,
-                    (file, position) -> {
-                      throw silence("has been unreachable since this node started");
-                    })));
+    members.forEach((url, name) ->
+        byUrl.put(
+            url,
+            new ReportArchive.Source(
+                name.isEmpty() ? url : name,
+                (file, position) -> {
+                  throw silence("has been unreachable since this node started");
+                })));
     long now = System.nanoTime();
     sightings.stream()
-        .filter(
-            each ->
-                now - each.heardNanos() < GONE.toNanos()
-                    || members.isEmpty()
-                    || members.containsKey(each.info().peerUrl()))
+        .filter(each ->
+            now - each.heardNanos() < GONE.toNanos()
+                || members.isEmpty()
+                || members.containsKey(each.info().peerUrl()))
         .sorted(Comparator.comparingLong(each -> each.heardNanos() - now))
         .map(PeerSighting::info)
         .forEach(peer -> byUrl.put(peer.peerUrl(), source(questions, peer)));

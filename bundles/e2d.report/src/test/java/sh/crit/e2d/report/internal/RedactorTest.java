@@ -51,23 +51,23 @@ class RedactorTest {
       quoteCharacter = '`',
       textBlock =
           """
-      keys of «shop» grow | keys of # grow
-      the keys include 'it's mine' at revision 4 | the keys include #
-      Putting key "a" b" failed | Putting key #
-      cannot read /registry/secrets/db: gone | cannot read #: gone
-      s3://bucket/a/b?sig=c: denied | s3://bucket/#: denied
-      file:///mnt/a is full | file:///# is full
-      https://me:a/b@host/c failed | https://# failed
-      Get "http://n2:2380/version": EOF | Get http://n2:2380/#: EOF
-      alerts.command ended with 1: wrong word | alerts.command ended with 1: #
-      etcd stopped, panic: my value | etcd stopped, panic: #
-      currentKey: mine | currentKey:#
-      /etc/e2d.yaml:7: token: my word has a space | /etc/e2d.yaml:7: #
-      environment: mine is bad; rejected, and no configuration is active | environment: #; rejected, and no configuration is active
-      lead, op3n-sesame and correct {horse | #, # and #
-      cluster mine-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1 | cluster #-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1
-      AKIAIOSFODNN7EXAMPLE is unknown | # is unknown
-      """)
+          keys of «shop» grow | keys of # grow
+          the keys include 'it's mine' at revision 4 | the keys include #
+          Putting key "a" b" failed | Putting key #
+          cannot read /registry/secrets/db: gone | cannot read #: gone
+          s3://bucket/a/b?sig=c: denied | s3://bucket/#: denied
+          file:///mnt/a is full | file:///# is full
+          https://me:a/b@host/c failed | https://# failed
+          Get "http://n2:2380/version": EOF | Get http://n2:2380/#: EOF
+          alerts.command ended with 1: wrong word | alerts.command ended with 1: #
+          etcd stopped, panic: my value | etcd stopped, panic: #
+          currentKey: mine | currentKey:#
+          /etc/e2d.yaml:7: token: my word has a space | /etc/e2d.yaml:7: #
+          environment: mine is bad; rejected, and no configuration is active | environment: #; rejected, and no configuration is active
+          lead, op3n-sesame and correct {horse | #, # and #
+          cluster mine-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1 | cluster #-d3a3f0cf-d36b-4ca6-a9fe-06518e8a0484-1
+          AKIAIOSFODNN7EXAMPLE is unknown | # is unknown
+          """)
   void hidesTheRest(String sentence, String expected) {
     assertEquals(expected.replace("#", KeyNames.HIDDEN), REDACTOR.sentence(sentence));
   }
@@ -77,7 +77,8 @@ class RedactorTest {
     String entry =
         """
         {"level":"warn","ts":1,"caller":"util.go:1","msg":"apply request took too long","took":"1s",\
-        "request":"%1$s","later":"%1$s","prefix":"%1$s","response":"size:5","count":3}""";
+        "request":"%1$s","later":"%1$s","prefix":"%1$s","response":"size:5","count":3}\
+        """;
 
     assertEquals(
         List.of(entry.formatted(KeyNames.HIDDEN)),

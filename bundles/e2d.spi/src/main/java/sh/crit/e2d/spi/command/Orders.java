@@ -48,13 +48,12 @@ public final class Orders {
     StringBuilder typed = new StringBuilder(call.name());
     call.arguments().forEach(word -> typed.append(' ').append(ShellQuoting.word(word)));
     call.flags()
-        .forEach(
-            (flag, value) -> {
-              if (!NOT_REPEATED.contains(flag)) {
-                typed.append(' ').append(flag);
-                typed.append(value.isEmpty() ? "" : " " + ShellQuoting.word(value));
-              }
-            });
+        .forEach((flag, value) -> {
+          if (!NOT_REPEATED.contains(flag)) {
+            typed.append(' ').append(flag);
+            typed.append(value.isEmpty() ? "" : " " + ShellQuoting.word(value));
+          }
+        });
     return typed.toString();
   }
 

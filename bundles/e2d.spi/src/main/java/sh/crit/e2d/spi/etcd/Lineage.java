@@ -119,17 +119,16 @@ public final class Lineage {
     }
     return Optional.ofNullable(MIN.get(next.line()))
         .filter(least -> lowest.compareTo(least) < 0)
-        .map(
-            least ->
-                "a member runs "
-                    + lowest.text()
-                    + ", which may break the cluster when it is upgraded to "
-                    + next.line()
-                    + "; upgrade all members to "
-                    + least.text()
-                    + " or a later "
-                    + least.line()
-                    + " first");
+        .map(least ->
+            "a member runs "
+                + lowest.text()
+                + ", which may break the cluster when it is upgraded to "
+                + next.line()
+                + "; upgrade all members to "
+                + least.text()
+                + " or a later "
+                + least.line()
+                + " first");
   }
 
   private static String wayBack(Version next, Version lowest) {
@@ -185,11 +184,10 @@ public final class Lineage {
     return parse(now)
         .filter(v -> v.line().equals(BEST.line()) && v.compareTo(BEST) < 0)
         .filter(v -> line(next).equals("3.6"))
-        .map(
-            v ->
-                "etcd's guide asks for "
-                    + BEST.text()
-                    + " or later before 3.6: members that joined as learners may revert to learners");
+        .map(v ->
+            "etcd's guide asks for "
+                + BEST.text()
+                + " or later before 3.6: members that joined as learners may revert to learners");
   }
 
   /**
@@ -218,17 +216,16 @@ public final class Lineage {
       return Optional.of("upgrade to " + BEST.text() + " or a later " + next);
     }
     return Optional.ofNullable(next.equals("3.6") ? BEST : MIN.get(next))
-        .map(
-            least ->
-                now.compareTo(least) < 0
-                    ? "upgrade to "
-                        + least.text()
-                        + " or a later "
-                        + now.line()
-                        + "; "
-                        + next
-                        + " can follow then"
-                    : "the cluster is ready for " + next);
+        .map(least ->
+            now.compareTo(least) < 0
+                ? "upgrade to "
+                    + least.text()
+                    + " or a later "
+                    + now.line()
+                    + "; "
+                    + next
+                    + " can follow then"
+                : "the cluster is ready for " + next);
   }
 
   /**

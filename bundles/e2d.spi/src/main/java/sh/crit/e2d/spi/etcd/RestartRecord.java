@@ -56,10 +56,8 @@ public record RestartRecord(
     lines.add(URL + permit.peerUrl());
     permit
         .others()
-        .forEach(
-            o ->
-                lines.add(
-                    OTHER + HexId.format(o.memberId()) + ' ' + o.peerUrl() + ' ' + o.gossip()));
+        .forEach(o ->
+            lines.add(OTHER + HexId.format(o.memberId()) + ' ' + o.peerUrl() + ' ' + o.gossip()));
     conditions.forEach((name, value) -> lines.add(CONDITION + name + '=' + value));
     commandLine.forEach(word -> lines.add(WORD + word));
     return withSum(lines);

@@ -147,11 +147,8 @@ public final class Proxies extends ProxySelector {
     ProxySelector others = ProxySelector.getDefault();
     return server(uri)
         .map(server -> List.of(server.proxy()))
-        .orElseGet(
-            () ->
-                noProxy.holds(uri) || others == null
-                    ? List.of(Proxy.NO_PROXY)
-                    : others.select(uri));
+        .orElseGet(() ->
+            noProxy.holds(uri) || others == null ? List.of(Proxy.NO_PROXY) : others.select(uri));
   }
 
   /** The caller reports the failure. */

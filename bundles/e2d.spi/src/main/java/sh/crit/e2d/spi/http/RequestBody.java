@@ -11,11 +11,10 @@ record RequestBody(BodyPublisher body, RequestTimeout progress) implements BodyP
   static HttpRequest watched(HttpRequest request, RequestTimeout limit) {
     return request
         .bodyPublisher()
-        .map(
-            body ->
-                HttpRequest.newBuilder(request, (name, value) -> true)
-                    .method(request.method(), new RequestBody(body, limit))
-                    .build())
+        .map(body ->
+            HttpRequest.newBuilder(request, (name, value) -> true)
+                .method(request.method(), new RequestBody(body, limit))
+                .build())
         .orElse(request);
   }
 

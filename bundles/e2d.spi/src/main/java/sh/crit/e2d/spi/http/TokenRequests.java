@@ -106,13 +106,12 @@ public final class TokenRequests {
       throws E2dException {
     StringJoiner body = new StringJoiner("&");
     List<String> secrets = new ArrayList<>();
-    form.forEach(
-        (name, value) -> {
-          body.add(name + "=" + HttpApi.encoded(value));
-          if (SECRET_FIELD.matcher(name).matches() && !value.isEmpty()) {
-            secrets.addAll(List.of(value, HttpApi.encoded(value)));
-          }
-        });
+    form.forEach((name, value) -> {
+      body.add(name + "=" + HttpApi.encoded(value));
+      if (SECRET_FIELD.matcher(name).matches() && !value.isEmpty()) {
+        secrets.addAll(List.of(value, HttpApi.encoded(value)));
+      }
+    });
     HttpRequest request =
         to(url, Map.of("Content-Type", "application/x-www-form-urlencoded"))
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()))

@@ -50,10 +50,9 @@ public final class Tokens {
 
   /** For callers that bring the issuer to {@link #valid(Issuer)}. */
   public Tokens() {
-    this(
-        () -> {
-          throw new IllegalStateException("no issuer");
-        });
+    this(() -> {
+      throw new IllegalStateException("no issuer");
+    });
   }
 
   /** Returns a token that does not expire soon, if the issuer provides such tokens. */

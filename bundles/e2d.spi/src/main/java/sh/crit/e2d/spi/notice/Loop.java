@@ -299,13 +299,12 @@ public final class Loop implements AutoCloseable {
   public static ScheduledThreadPoolExecutor scheduler(String threadName, int threads) {
     ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(threads);
     Runnable replace = pool::prestartCoreThread;
-    pool.setThreadFactory(
-        worker -> {
-          Thread thread = new Thread(worker, threadName);
-          thread.setDaemon(true);
-          thread.setUncaughtExceptionHandler((ended, e) -> insist(replace));
-          return thread;
-        });
+    pool.setThreadFactory(worker -> {
+      Thread thread = new Thread(worker, threadName);
+      thread.setDaemon(true);
+      thread.setUncaughtExceptionHandler((ended, e) -> insist(replace));
+      return thread;
+    });
     pool.prestartAllCoreThreads();
     return pool;
   }

@@ -261,9 +261,8 @@ public final class Triage {
         Set.of(WaitingState.MOMENT.code(), WaitingState.RESTART.code(), WaitingState.SPARE.code());
     return status.codedWaits().stream()
         .filter(each -> !harmless.contains(each.code()))
-        .filter(
-            each ->
-                status.ailments().isEmpty() || !each.code().equals(WaitingState.SICKNESS.code()))
+        .filter(each ->
+            status.ailments().isEmpty() || !each.code().equals(WaitingState.SICKNESS.code()))
         .findFirst()
         .map(Triage::advice);
   }
@@ -343,9 +342,8 @@ public final class Triage {
   private String patience() {
     return plannedRestart()
         .map(Triage::advice)
-        .or(
-            () ->
-                status.codedWaits().stream().findFirst().map(each -> "wait for " + each.message()))
+        .or(() ->
+            status.codedWaits().stream().findFirst().map(each -> "wait for " + each.message()))
         .orElse("wait, and check again: e2d continues automatically");
   }
 
@@ -481,8 +479,7 @@ public final class Triage {
 
   private boolean waits(WaitingState... states) {
     return Stream.of(states)
-        .anyMatch(
-            state ->
-                status.codedWaits().stream().anyMatch(each -> each.code().equals(state.code())));
+        .anyMatch(state ->
+            status.codedWaits().stream().anyMatch(each -> each.code().equals(state.code())));
   }
 }

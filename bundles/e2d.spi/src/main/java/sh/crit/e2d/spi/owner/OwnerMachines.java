@@ -83,10 +83,9 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
     boolean sameNetwork = !mayBeOtherNetwork();
     return !machines.isEmpty()
         && machines.entrySet().stream()
-            .allMatch(
-                m ->
-                    me.place().gone().contains(m.getValue())
-                        || (sameNetwork && accountedFor.test(m.getKey())));
+            .allMatch(m ->
+                me.place().gone().contains(m.getValue())
+                    || (sameNetwork && accountedFor.test(m.getKey())));
   }
 
   private boolean isBackEmpty(String address) {

@@ -163,17 +163,16 @@ public record OwnerRecord(
     return stored
         .map(r -> r.timeline < history.timeline() ? r.with(r.owner.leaving(0), r.timeline) : r)
         .filter(r -> r.timeline >= history.timeline() || r.owner.isSame(history.cluster()))
-        .orElseGet(
-            () ->
-                new OwnerRecord(
-                    history.cluster(),
-                    Map.of(),
-                    Reason.TIMELINE,
-                    0,
-                    history.timeline(),
-                    history.ancestors(),
-                    history.ancestors(),
-                    Exchange.NONE));
+        .orElseGet(() ->
+            new OwnerRecord(
+                history.cluster(),
+                Map.of(),
+                Reason.TIMELINE,
+                0,
+                history.timeline(),
+                history.ancestors(),
+                history.ancestors(),
+                Exchange.NONE));
   }
 
   /** Tells whether another cluster has replaced this one, and whether that has a backup yet. */
@@ -329,10 +328,9 @@ public record OwnerRecord(
   private List<Party> withOwner(List<Party> formers, Party except) {
     return Stream.concat(
             Stream.of(owner.cluster().isEmpty() ? owner : owner.on(Map.of())), formers.stream())
-        .filter(
-            party ->
-                !party.isSame(except)
-                    && Collections.disjoint(party.machines().keySet(), except.machines().keySet()))
+        .filter(party ->
+            !party.isSame(except)
+                && Collections.disjoint(party.machines().keySet(), except.machines().keySet()))
         .limit(KEPT)
         .toList();
   }

@@ -15,15 +15,15 @@ class LineageTest {
       delimiter = '|',
       textBlock =
           """
-      3.5.30 3.6.2 3.5.30 | the members run different versions; upgrade all to 3.6.2
-      3.4.23 3.4.23       | upgrade to 3.5.32 or a later 3.5
-      3.5.16              | 3.5.16 is known to damage data
-      3.5.30              | upgrade to 3.5.32 or a later 3.5; 3.6 can follow then
-      3.5.32              | the cluster is ready for 3.6
-      3.6.11              | the cluster is ready for 3.7
-      3.7.4               | none
-      unknown             | none
-      """)
+          3.5.30 3.6.2 3.5.30 | the members run different versions; upgrade all to 3.6.2
+          3.4.23 3.4.23       | upgrade to 3.5.32 or a later 3.5
+          3.5.16              | 3.5.16 is known to damage data
+          3.5.30              | upgrade to 3.5.32 or a later 3.5; 3.6 can follow then
+          3.5.32              | the cluster is ready for 3.6
+          3.6.11              | the cluster is ready for 3.7
+          3.7.4               | none
+          unknown             | none
+          """)
   void theNextUpgrade(String members, String begin) {
     String due = Lineage.due(List.of(members.split(" "))).orElse("none");
 

@@ -20,11 +20,10 @@ import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
 class SpooledChangesTest {
   private final List<Change> changes =
       IntStream.range(0, 12)
-          .<Change>mapToObj(
-              i ->
-                  i % 2 == 0
-                      ? new Delete(Bytes.of("key" + i))
-                      : new Put(Bytes.of("key" + i), Bytes.of(new byte[1 << 20]), i, 2, 3))
+          .<Change>mapToObj(i ->
+              i % 2 == 0
+                  ? new Delete(Bytes.of("key" + i))
+                  : new Put(Bytes.of("key" + i), Bytes.of(new byte[1 << 20]), i, 2, 3))
           .toList();
 
   @TempDir Path dir;

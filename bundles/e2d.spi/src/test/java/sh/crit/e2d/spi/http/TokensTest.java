@@ -20,11 +20,10 @@ class TokensTest {
     CountDownLatch asked = new CountDownLatch(1);
     CompletableFuture<Tokens.Token> answer = new CompletableFuture<>();
     Tokens tokens =
-        new Tokens(
-            () -> {
-              asked.countDown();
-              return answer.join();
-            });
+        new Tokens(() -> {
+          asked.countDown();
+          return answer.join();
+        });
     FutureTask<String> first = new FutureTask<>(tokens::valid);
     new Thread(first).start();
     asked.await();

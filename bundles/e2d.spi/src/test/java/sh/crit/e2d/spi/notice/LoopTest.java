@@ -120,10 +120,9 @@ class LoopTest {
       assertEquals(3, logged.size());
       assertTrue(
           Loop.problems().stream()
-              .anyMatch(
-                  line ->
-                      line.startsWith(
-                          "the counting keeps failing with java.lang.OutOfMemoryError: Java heap space;")));
+              .anyMatch(line ->
+                  line.startsWith(
+                      "the counting keeps failing with java.lang.OutOfMemoryError: Java heap space;")));
       assertEquals("now", loop.turn(() -> "now", "later"));
       assertTrue(loop.problem().isEmpty());
     }
@@ -161,12 +160,11 @@ class LoopTest {
   void insistsWhileThereIsNoMemory() {
     AtomicInteger attempts = new AtomicInteger();
 
-    Loop.insist(
-        () -> {
-          if (attempts.incrementAndGet() < 2) {
-            runOutOfMemory();
-          }
-        });
+    Loop.insist(() -> {
+      if (attempts.incrementAndGet() < 2) {
+        runOutOfMemory();
+      }
+    });
 
     assertEquals(2, attempts.get());
   }
@@ -177,11 +175,10 @@ class LoopTest {
       Semaphore gate = new Semaphore(0);
       CompletableFuture<Boolean> interruptedAfterwards = new CompletableFuture<>();
       Thread thread =
-          new Thread(
-              () -> {
-                loop.turn(() -> waitUntilInterrupted(gate));
-                interruptedAfterwards.complete(Thread.interrupted());
-              });
+          new Thread(() -> {
+            loop.turn(() -> waitUntilInterrupted(gate));
+            interruptedAfterwards.complete(Thread.interrupted());
+          });
       thread.start();
       gate.acquire();
       while (thread.getState() != Thread.State.WAITING) {

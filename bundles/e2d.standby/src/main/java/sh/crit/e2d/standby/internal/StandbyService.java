@@ -83,11 +83,10 @@ final class StandbyService implements StandbyControl {
         };
     endings.add(services.questions().answer(WAKE, Questions.Asker.ANYBODY, wake)::close);
     endings.add(services.process().onChange(roleLoop::wake)::close);
-    threads.execute(
-        () -> {
-          roleLoop.repeat(Duration.ZERO, this::keepRole, AFTER_MISTAKE);
-          standby.close();
-        });
+    threads.execute(() -> {
+      roleLoop.repeat(Duration.ZERO, this::keepRole, AFTER_MISTAKE);
+      standby.close();
+    });
     threads.execute(() -> storeLoop.repeat(Duration.ZERO, standby::watchStore, AFTER_MISTAKE));
   }
 

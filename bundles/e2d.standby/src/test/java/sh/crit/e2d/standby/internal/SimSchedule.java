@@ -298,12 +298,11 @@ final class SimSchedule {
     // Keys are never deleted, so only new writes of the former cluster need another look.
     Integer writes = former.acknowledged.size();
     if (!writes.equals(compared.put(successor, writes))) {
-      former.acknowledged.forEach(
-          (key, revision) -> {
-            if (revision <= upTo && !successor.keys.containsKey(key)) {
-              world.require(false, key + " is lost, and no plan said so");
-            }
-          });
+      former.acknowledged.forEach((key, revision) -> {
+        if (revision <= upTo && !successor.keys.containsKey(key)) {
+          world.require(false, key + " is lost, and no plan said so");
+        }
+      });
     }
   }
 

@@ -112,11 +112,10 @@ class TakeoverTest {
     stalled.note(standby.etcd.role(), node.parts().node().nanos());
     long changedAt = primary.etcd.revision;
     primary.etcd.users++;
-    world.every(
-        () -> {
-          assertFalse(standby.etcd.position.revision() > changedAt && stalled.admitsClients());
-          return Duration.ofMillis(10);
-        });
+    world.every(() -> {
+      assertFalse(standby.etcd.position.revision() > changedAt && stalled.admitsClients());
+      return Duration.ofMillis(10);
+    });
     world.pass(20_000);
     assertTrue(standby.etcd.position.revision() > changedAt);
   }
@@ -361,11 +360,10 @@ class TakeoverTest {
     PreparedOrder plan = plan(true, "ignored because of --force: node other is paused");
     primary.store.cutFrom.add(standby);
     long mended = world.millis() + 5000;
-    world.every(
-        () -> {
-          primary.store.cutFrom.removeIf(any -> world.millis() > mended);
-          return Duration.ofSeconds(1);
-        });
+    world.every(() -> {
+      primary.store.cutFrom.removeIf(any -> world.millis() > mended);
+      return Duration.ofSeconds(1);
+    });
 
     assertTakesOverWithAllWrites(plan);
   }

@@ -117,9 +117,8 @@ final class Answers {
     return status
         .standby()
         .filter(StandbyView::refusesClients)
-        .map(
-            standby ->
-                "this standby refuses clients until it has the current users of its primary");
+        .map(standby ->
+            "this standby refuses clients until it has the current users of its primary");
   }
 
   /**

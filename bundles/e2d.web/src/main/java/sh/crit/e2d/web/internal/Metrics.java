@@ -60,12 +60,9 @@ final class Metrics {
     metrics.gauge(
         "e2d_mass_deletion_keys", "Number of keys in the last mass deletion", (double) last.keys());
     seconds(last.to())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_mass_deletion_time_seconds",
-                    "When the last mass deletion finished",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_mass_deletion_time_seconds", "When the last mass deletion finished", time));
   }
 
   private void node(MetricsText metrics, Appliance core) {
@@ -189,24 +186,22 @@ final class Metrics {
     ProcessHandle.of(status.etcdPid())
         .filter(process -> status.etcdPid() > 0)
         .flatMap(process -> process.info().startInstant())
-        .ifPresent(
-            start ->
-                metrics.gauge(
-                    "e2d_etcd_start_time_seconds",
-                    "When this node's etcd was started",
-                    start.toEpochMilli() / 1000.0));
+        .ifPresent(start ->
+            metrics.gauge(
+                "e2d_etcd_start_time_seconds",
+                "When this node's etcd was started",
+                start.toEpochMilli() / 1000.0));
     status.members().stream()
         .filter(member -> member.peerUrl().equals(status.peerUrl()) && member.dbSize() > 0)
         .findFirst()
-        .ifPresent(
-            own -> {
-              metrics.gauge(
-                  "e2d_etcd_db_size_bytes",
-                  "Size of the local etcd's database file",
-                  (double) own.dbSize());
-              metrics.gauge(
-                  "e2d_etcd_revision", "The revision of this node's etcd", (double) own.revision());
-            });
+        .ifPresent(own -> {
+          metrics.gauge(
+              "e2d_etcd_db_size_bytes",
+              "Size of the local etcd's database file",
+              (double) own.dbSize());
+          metrics.gauge(
+              "e2d_etcd_revision", "The revision of this node's etcd", (double) own.revision());
+        });
   }
 
   private static void space(MetricsText metrics, SpaceView space) {
@@ -221,12 +216,11 @@ final class Metrics {
           (double) space.quota());
     }
     seconds(space.fullTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_etcd_db_full_time_seconds",
-                    "When the quota will be reached at the recent growth rate",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_etcd_db_full_time_seconds",
+                "When the quota will be reached at the recent growth rate",
+                time));
   }
 
   private static void certificates(MetricsText metrics, List<CertificateView> all) {
@@ -238,14 +232,13 @@ final class Metrics {
           certificate.use(),
           flag(!certificate.problem().isEmpty()));
       seconds(certificate.notAfter())
-          .ifPresent(
-              end ->
-                  metrics.labelled(
-                      "e2d_certificate_expiry_time_seconds",
-                      "When a certificate expires",
-                      "certificate",
-                      certificate.use(),
-                      end));
+          .ifPresent(end ->
+              metrics.labelled(
+                  "e2d_certificate_expiry_time_seconds",
+                  "When a certificate expires",
+                  "certificate",
+                  certificate.use(),
+                  end));
     }
   }
 
@@ -257,13 +250,12 @@ final class Metrics {
         flag(!client.problem().isEmpty()),
         labels);
     seconds(client.notAfter())
-        .ifPresent(
-            end ->
-                metrics.labelled(
-                    "e2d_client_certificate_expiry_time_seconds",
-                    "When a client's certificate expires",
-                    end,
-                    labels));
+        .ifPresent(end ->
+            metrics.labelled(
+                "e2d_client_certificate_expiry_time_seconds",
+                "When a client's certificate expires",
+                end,
+                labels));
   }
 
   private static void health(MetricsText metrics, HealthView health) {
@@ -285,12 +277,11 @@ final class Metrics {
           "The round of the last decision that changed anything",
           (double) decision.round());
       seconds(decision.time())
-          .ifPresent(
-              time ->
-                  metrics.gauge(
-                      "e2d_last_decision_time_seconds",
-                      "When the last decision was made that changed anything",
-                      time));
+          .ifPresent(time ->
+              metrics.gauge(
+                  "e2d_last_decision_time_seconds",
+                  "When the last decision was made that changed anything",
+                  time));
     }
   }
 
@@ -312,24 +303,21 @@ final class Metrics {
 
   private static void backupTimes(MetricsText metrics, Snapshots.State state) {
     seconds(state.nextTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_backup_next_time_seconds", "When the next backup is due here", time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_backup_next_time_seconds", "When the next backup is due here", time));
     seconds(state.provenTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_backup_verified_time_seconds",
-                    "When the newest verified backup was taken",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_backup_verified_time_seconds",
+                "When the newest verified backup was taken",
+                time));
     seconds(state.currentTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_backup_current_time_seconds",
-                    "The last time at which a verified backup was known to be complete",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_backup_current_time_seconds",
+                "The last time at which a verified backup was known to be complete",
+                time));
     if (state.newest() != null) {
       newest(metrics, state.newest());
     }
@@ -343,16 +331,14 @@ final class Metrics {
         "The stored size of the newest backup",
         (double) newest.storedSize());
     seconds(newest.time())
-        .ifPresent(
-            time ->
-                metrics.gauge("e2d_backup_time_seconds", "When the newest backup was taken", time));
+        .ifPresent(time ->
+            metrics.gauge("e2d_backup_time_seconds", "When the newest backup was taken", time));
     seconds(newest.drilled())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_backup_drilled_time_seconds",
-                    "Time of the newest backup's last restore test",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_backup_drilled_time_seconds",
+                "Time of the newest backup's last restore test",
+                time));
   }
 
   static Optional<Double> seconds(String time) {

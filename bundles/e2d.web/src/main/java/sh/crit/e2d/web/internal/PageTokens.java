@@ -60,10 +60,8 @@ final class PageTokens {
     long end = Long.parseLong(form.group(1));
     return clock.instant().getEpochSecond() < end
         && secrets().stream()
-            .anyMatch(
-                secret ->
-                    MessageDigest.isEqual(
-                        sign(secret, end).getBytes(UTF_8), token.getBytes(UTF_8)));
+            .anyMatch(secret ->
+                MessageDigest.isEqual(sign(secret, end).getBytes(UTF_8), token.getBytes(UTF_8)));
   }
 
   /** Read each time, so that tokens end with the key that signed them. */

@@ -48,19 +48,17 @@ final class RestoreMetrics {
           stored.restoreMillis() / 1000.0);
     }
     Metrics.seconds(stored.fromTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_restorable_from_time_seconds",
-                    "Start of the point-in-time recovery window",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_restorable_from_time_seconds",
+                "Start of the point-in-time recovery window",
+                time));
     Metrics.seconds(stored.toTime())
-        .ifPresent(
-            time ->
-                metrics.gauge(
-                    "e2d_restorable_to_time_seconds",
-                    "End of the point-in-time recovery window",
-                    time));
+        .ifPresent(time ->
+            metrics.gauge(
+                "e2d_restorable_to_time_seconds",
+                "End of the point-in-time recovery window",
+                time));
   }
 
   private static void traffic(MetricsText metrics, BackupOutlook.Traffic day) {

@@ -85,9 +85,7 @@ final class Routes {
     return monitor
         .history()
         .map(json -> new Answer(Answer.OK, Answer.JSON, names.apply(json)))
-        .orElseGet(
-            () ->
-                Answer.text(
-                    Answer.UNAVAILABLE, "the disk that holds the history does not respond"));
+        .orElseGet(() ->
+            Answer.text(Answer.UNAVAILABLE, "the disk that holds the history does not respond"));
   }
 }

@@ -46,30 +46,28 @@ final class SicknessMetrics {
     ailments.stream()
         .map(each -> Map.entry(each.member(), each.cause()))
         .distinct()
-        .forEach(
-            each ->
-                metrics.labelled(
-                    "e2d_ailment",
-                    "1 for each health problem of a member",
-                    1,
-                    "member",
-                    each.getKey(),
-                    "cause",
-                    each.getValue().name()));
+        .forEach(each ->
+            metrics.labelled(
+                "e2d_ailment",
+                "1 for each health problem of a member",
+                1,
+                "member",
+                each.getKey(),
+                "cause",
+                each.getValue().name()));
   }
 
   private void healings(List<ExplanationView> decisions) {
     for (HealingCause healing : HealingCause.values()) {
       healing
           .lastIn(decisions)
-          .ifPresent(
-              step ->
-                  metrics.labelled(
-                      "e2d_healing_time_seconds",
-                      "When this node last acted on an unhealthy member",
-                      "cause",
-                      healing.name(),
-                      Instant.parse(step.time()).toEpochMilli() / MILLIS));
+          .ifPresent(step ->
+              metrics.labelled(
+                  "e2d_healing_time_seconds",
+                  "When this node last acted on an unhealthy member",
+                  "cause",
+                  healing.name(),
+                  Instant.parse(step.time()).toEpochMilli() / MILLIS));
     }
   }
 

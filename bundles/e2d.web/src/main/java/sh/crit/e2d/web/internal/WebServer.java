@@ -158,11 +158,10 @@ final class WebServer implements AutoCloseable {
     FutureTask<Void> task = new FutureTask<>(exchange, null);
     Future<?> deadline =
         timer.schedule(() -> task.cancel(true), MAX_ANSWER.toMillis(), TimeUnit.MILLISECONDS);
-    threads.execute(
-        () -> {
-          task.run();
-          deadline.cancel(false);
-        });
+    threads.execute(() -> {
+      task.run();
+      deadline.cancel(false);
+    });
   }
 
   /** Why the server does not listen; empty if it does. */

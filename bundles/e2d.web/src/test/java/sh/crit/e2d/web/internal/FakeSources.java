@@ -170,23 +170,22 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
     return members().stream()
         .filter(member -> member.clientUrl().equals(endpoint) && member.revision() > 0)
         .findFirst()
-        .map(
-            member ->
-                new MemberStatus(
-                    1,
-                    Long.parseLong(member.id()),
-                    1,
-                    2,
-                    20,
-                    member.revision(),
-                    4096,
-                    false,
-                    "3.5.30",
-                    List.of(),
-                    "",
-                    "",
-                    1024,
-                    1 << 20));
+        .map(member ->
+            new MemberStatus(
+                1,
+                Long.parseLong(member.id()),
+                1,
+                2,
+                20,
+                member.revision(),
+                4096,
+                false,
+                "3.5.30",
+                List.of(),
+                "",
+                "",
+                1024,
+                1 << 20));
   }
 
   public volatile boolean servesMetrics = true;
@@ -198,11 +197,10 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
       throw new E2dException(ErrorCode.UNREACHABLE, "etcd.metrics", endpoint, "only gRPC");
     }
     return prefixes.stream()
-        .flatMap(
-            name ->
-                name.endsWith("_bucket")
-                    ? Stream.of(name + "{le=\"0.002\"} 10", name + "{le=\"+Inf\"} 10")
-                    : Stream.of(name + " 7"))
+        .flatMap(name ->
+            name.endsWith("_bucket")
+                ? Stream.of(name + "{le=\"0.002\"} 10", name + "{le=\"+Inf\"} 10")
+                : Stream.of(name + " 7"))
         .toList();
   }
 
@@ -355,17 +353,9 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   @Override
   public List<ExplanationView> explain(int limit) {
     return IntStream.range(0, Math.min(limit, 12))
-        .mapToObj(
-            i ->
-                new ExplanationView(
-                    17 - i,
-                    started,
-                    situation,
-                    "restart " + i,
-                    words,
-                    List.of(),
-                    "done",
-                    List.of()))
+        .mapToObj(i ->
+            new ExplanationView(
+                17 - i, started, situation, "restart " + i, words, List.of(), "done", List.of()))
         .toList();
   }
 

@@ -91,9 +91,8 @@ class MetricsPageTest {
         .matcher(rules)
         .results()
         .filter(rule -> rule.group(2) != null)
-        .forEach(
-            rule ->
-                assertTrue(metrics.contains(rule.group(1) + "{" + rule.group(2)), rule.group()));
+        .forEach(rule ->
+            assertTrue(metrics.contains(rule.group(1) + "{" + rule.group(2)), rule.group()));
   }
 
   @Test

@@ -224,10 +224,9 @@ class PageAccessTest {
     assertTrue(readers.includes(client));
 
     sources.users =
-        Optional.of(
-            (url, any, time) -> {
-              throw new E2dException(ErrorCode.NO_QUORUM, "etcd.roles", url, "no quorum");
-            });
+        Optional.of((url, any, time) -> {
+          throw new E2dException(ErrorCode.NO_QUORUM, "etcd.roles", url, "no quorum");
+        });
     assertTrue(readers.includes(client));
     nanos.set(KeyReaders.CACHED.toNanos());
     assertFalse(readers.includes(client));

@@ -37,9 +37,8 @@ final class AllMembers extends NameResolverProvider {
     List<EquivalentAddressGroup> members =
         Stream.of(target.getPath().substring(1).split(",", -1))
             .map(address -> URI.create("//" + address))
-            .map(
-                uri ->
-                    new EquivalentAddressGroup(new InetSocketAddress(uri.getHost(), uri.getPort())))
+            .map(uri ->
+                new EquivalentAddressGroup(new InetSocketAddress(uri.getHost(), uri.getPort())))
             .toList();
     return new NameResolver() {
       @Override

@@ -208,12 +208,9 @@ class CompanionIT {
     other.etcdctl("auth", "enable");
     other.etcdctl("put", "/secret", "later", "--user=root:secret");
     await("a backup with the users")
-        .until(
-            () ->
-                JsonParser.parseString(node.ask("snapshot", "list").orFail())
-                        .getAsJsonArray()
-                        .size()
-                    > 1);
+        .until(() ->
+            JsonParser.parseString(node.ask("snapshot", "list").orFail()).getAsJsonArray().size()
+                > 1);
     String former = export(dir.resolve("former.db"), backup).orFail();
     assertTrue(former.contains("has authentication disabled"), former);
   }
@@ -425,12 +422,11 @@ class CompanionIT {
   private void awaitStored(long revision, Runnable meanwhile) {
     String reach = "changes are stored up to revision " + revision + ",";
     await(reach)
-        .until(
-            () -> {
-              meanwhile.run();
-              return nodes.stream()
-                  .anyMatch(node -> node.ask("snapshot", "status").out().contains(reach));
-            });
+        .until(() -> {
+          meanwhile.run();
+          return nodes.stream()
+              .anyMatch(node -> node.ask("snapshot", "status").out().contains(reach));
+        });
   }
 
   private Commands.Result export(Path file, String... more) {

@@ -136,14 +136,13 @@ final class GrpcClient implements AutoCloseable {
   List<String> content() {
     return list().getKvsList().stream()
         .filter(key -> !key.getKey().startsWith(bytes("/_e2d")))
-        .map(
-            key ->
-                "%s=%s version %d lease %d"
-                    .formatted(
-                        key.getKey().toStringUtf8(),
-                        key.getValue().toStringUtf8(),
-                        key.getVersion(),
-                        key.getLease()))
+        .map(key ->
+            "%s=%s version %d lease %d"
+                .formatted(
+                    key.getKey().toStringUtf8(),
+                    key.getValue().toStringUtf8(),
+                    key.getVersion(),
+                    key.getLease()))
         .toList();
   }
 

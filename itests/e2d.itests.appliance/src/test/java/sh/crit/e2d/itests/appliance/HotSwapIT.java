@@ -175,8 +175,7 @@ class HotSwapIT {
   private void assertBackupsContinue(Path backup) {
     Instant now = Instant.now();
     await("the next backup")
-        .until(
-            () ->
-                Files.exists(backup) && Files.getLastModifiedTime(backup).toInstant().isAfter(now));
+        .until(() ->
+            Files.exists(backup) && Files.getLastModifiedTime(backup).toInstant().isAfter(now));
   }
 }

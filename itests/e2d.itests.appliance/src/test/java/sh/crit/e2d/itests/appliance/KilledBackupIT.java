@@ -155,12 +155,11 @@ class KilledBackupIT {
   /** Waits until all changes are stored. */
   private void awaitRecorded() {
     await("the changes to be stored")
-        .until(
-            () -> {
-              Commands.Result drilled = node.ask("snapshot", "drill");
-              return drilled.exit() == 0
-                  && drilled.json().get("revision").getAsLong() == Content.revision(node);
-            });
+        .until(() -> {
+          Commands.Result drilled = node.ask("snapshot", "drill");
+          return drilled.exit() == 0
+              && drilled.json().get("revision").getAsLong() == Content.revision(node);
+        });
   }
 
   private JsonArray backups() {
@@ -180,11 +179,10 @@ class KilledBackupIT {
     assertEquals(List.of(), parts(), "remains of the chunk");
     AtomicReference<JsonArray> stored = new AtomicReference<>();
 
-    killWhileWriting(
-        () -> {
-          stored.set(backups());
-          node.e2d("snapshot");
-        });
+    killWhileWriting(() -> {
+      stored.set(backups());
+      node.e2d("snapshot");
+    });
     JsonArray before = stored.get();
     String content = Content.of(node);
     node.killEtcd();

@@ -105,9 +105,8 @@ class LostDiskIT {
     // The running node may rename a file while the directory is read.
     List<Path> found =
         await()
-            .ignoreExceptionsMatching(
-                e ->
-                    e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
+            .ignoreExceptionsMatching(e ->
+                e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
             .until(this::filesWithSecret, any -> true);
     assertEquals(List.of(), found);
   }

@@ -179,12 +179,11 @@ class OrdersIT {
     configure("etcd: {binary: " + other + "}\n");
 
     await()
-        .until(
-            () -> {
-              long serving = cluster.all().stream().filter(n -> n.etcd().isPresent()).count();
-              assertTrue(serving >= 2, "no more than one at a time");
-              return cluster.all().stream().allMatch(n -> runs(n, other));
-            });
+        .until(() -> {
+          long serving = cluster.all().stream().filter(n -> n.etcd().isPresent()).count();
+          assertTrue(serving >= 2, "no more than one at a time");
+          return cluster.all().stream().allMatch(n -> runs(n, other));
+        });
     cluster.assertWhole();
   }
 

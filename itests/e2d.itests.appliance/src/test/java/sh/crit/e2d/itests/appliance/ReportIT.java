@@ -50,10 +50,9 @@ class ReportIT {
       Files.writeString(
           nodes.get(1).config(), "bootstrapTimeout: ezebra\n", StandardOpenOption.APPEND);
       await()
-          .until(
-              () ->
-                  Stream.of("b", "d", "e", "j")
-                      .allMatch(place -> nodes.get(1).log().contains(place + SECRET)));
+          .until(() ->
+              Stream.of("b", "d", "e", "j")
+                  .allMatch(place -> nodes.get(1).log().contains(place + SECRET)));
       assertTrue(
           Files.readString(nodes.get(1).dataDir().resolve("e2d/log/etcd.log")).contains("mzebra"));
       nodes.forEach(node -> assertFalse(node.log().contains("f" + SECRET), "the token is logged"));
@@ -103,9 +102,8 @@ class ReportIT {
             "metrics/e2d.txt", "e2d_",
             "metrics/etcd.txt", "etcd_server_has_leader 1");
     for (String node : List.of("n-127_0_0_1/", "n-127_0_0_2/", "n-127_0_0_3/")) {
-      expected.forEach(
-          (file, text) ->
-              assertTrue(files.getOrDefault(node + file, "").contains(text), node + file));
+      expected.forEach((file, text) ->
+          assertTrue(files.getOrDefault(node + file, "").contains(text), node + file));
     }
   }
 

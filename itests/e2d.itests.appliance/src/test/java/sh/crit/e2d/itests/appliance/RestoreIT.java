@@ -196,9 +196,8 @@ class RestoreIT {
 
     // Each order returns when its node serves.
     nodes.stream()
-        .map(
-            n ->
-                CompletableFuture.runAsync(() -> restoreUnlessBegun(n), t -> new Thread(t).start()))
+        .map(n ->
+            CompletableFuture.runAsync(() -> restoreUnlessBegun(n), t -> new Thread(t).start()))
         .toList()
         .forEach(CompletableFuture::join);
 

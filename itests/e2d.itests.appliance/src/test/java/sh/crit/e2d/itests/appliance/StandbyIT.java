@@ -266,9 +266,8 @@ class StandbyIT {
       assertTrue(named.find());
       Set<String> keys = keys(first);
       load.acknowledged()
-          .forEach(
-              (key, revision) ->
-                  assertTrue(revision > Long.parseLong(named.group(1)) || keys.contains(key), key));
+          .forEach((key, revision) ->
+              assertTrue(revision > Long.parseLong(named.group(1)) || keys.contains(key), key));
     }
   }
 

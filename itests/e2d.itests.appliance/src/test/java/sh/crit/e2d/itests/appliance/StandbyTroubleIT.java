@@ -111,13 +111,11 @@ class StandbyTroubleIT {
     primary.run();
     await("the former primary to refuse")
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              Commands.Result put =
-                  primary.etcdctl("--command-timeout=1s", "put", "two", "primaries");
-              assertNotEquals(0, put.exit(), "it took a write");
-              return put.err().contains("this cluster is read-only");
-            });
+        .until(() -> {
+          Commands.Result put = primary.etcdctl("--command-timeout=1s", "put", "two", "primaries");
+          assertNotEquals(0, put.exit(), "it took a write");
+          return put.err().contains("this cluster is read-only");
+        });
     Orders.awaitProblem(primary, "fenced", "has taken over");
     Path secret = primary.files().home().resolve("secret");
     Files.writeString(

@@ -163,14 +163,9 @@ class StatusPageIT {
 
   private void awaitResolution() {
     await()
-        .until(
-            () ->
-                alerts.isEmpty()
-                    || alerts
-                        .get(alerts.size() - 1)
-                        .get("status")
-                        .getAsString()
-                        .equals("resolved"));
+        .until(() ->
+            alerts.isEmpty()
+                || alerts.get(alerts.size() - 1).get("status").getAsString().equals("resolved"));
   }
 
   @Test

@@ -92,14 +92,13 @@ final class ApiReader {
             ? exportsOfLibrary(jar)
             : exportsOfBundle(headers.getValue("Export-Package"));
     Map<String, ExportedPackage> packages = new TreeMap<>();
-    versions.forEach(
-        (name, version) -> {
-          Map<String, ExportedType> found = new TreeMap<>();
-          Stream.ofNullable(elements.getPackageElement(name))
-              .flatMap(ApiReader::typesIn)
-              .forEach(type -> found.put(type.toString(), describe(type)));
-          packages.put(name, new ExportedPackage(version, found));
-        });
+    versions.forEach((name, version) -> {
+      Map<String, ExportedType> found = new TreeMap<>();
+      Stream.ofNullable(elements.getPackageElement(name))
+          .flatMap(ApiReader::typesIn)
+          .forEach(type -> found.put(type.toString(), describe(type)));
+      packages.put(name, new ExportedPackage(version, found));
+    });
     return new ExportedApi(packages);
   }
 
@@ -119,11 +118,10 @@ final class ApiReader {
         .filter(name -> name.endsWith(PACKAGE_INFO))
         .map(name -> elements.getPackageElement(name.replace(PACKAGE_INFO, "").replace('/', '.')))
         .filter(each -> each.getAnnotation(Export.class) != null)
-        .forEach(
-            each -> {
-              Version version = each.getAnnotation(Version.class);
-              versions.put(each.toString(), version == null ? "0.0.0" : version.value());
-            });
+        .forEach(each -> {
+          Version version = each.getAnnotation(Version.class);
+          versions.put(each.toString(), version == null ? "0.0.0" : version.value());
+        });
     return versions;
   }
 
@@ -177,9 +175,8 @@ final class ApiReader {
                 .map(place -> "the target " + place),
             type.getAnnotationMirrors().stream()
                 .map(Object::toString)
-                .filter(
-                    text ->
-                        text.matches("@java.lang.annotation.(Retention|Repeatable|Inherited).*")))
+                .filter(text ->
+                    text.matches("@java.lang.annotation.(Retention|Repeatable|Inherited).*")))
         .toList();
   }
 

@@ -54,18 +54,16 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
       return List.of("the release exports nothing to compare with");
     }
     List<String> found = new ArrayList<>();
-    released.packages.forEach(
-        (name, old) -> {
-          ExportedPackage now = packages.get(name);
-          if (now == null) {
-            found.add(name + " is no longer exported");
-          } else {
-            old.types.forEach(
-                (type, was) ->
-                    breaks(was, now.types.get(type)).forEach(why -> found.add(type + " " + why)));
-            wrongVersion(old, now, promise).forEach(why -> found.add(name + " " + why));
-          }
-        });
+    released.packages.forEach((name, old) -> {
+      ExportedPackage now = packages.get(name);
+      if (now == null) {
+        found.add(name + " is no longer exported");
+      } else {
+        old.types.forEach((type, was) ->
+            breaks(was, now.types.get(type)).forEach(why -> found.add(type + " " + why)));
+        wrongVersion(old, now, promise).forEach(why -> found.add(name + " " + why));
+      }
+    });
     return found;
   }
 
@@ -96,10 +94,8 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
     return old.types.keySet().stream()
         .filter(type -> now.types.containsKey(type) && !promise.partial().containsKey(type))
         .flatMap(type -> additions(type, old.types.get(type), now.types.get(type)))
-        .map(
-            what ->
-                "needs the version %s.%s.0, because %s"
-                    .formatted(old.major(), old.minor() + 1, what));
+        .map(what ->
+            "needs the version %s.%s.0, because %s".formatted(old.major(), old.minor() + 1, what));
   }
 
   private static Stream<String> additions(String name, ExportedType old, ExportedType now) {

@@ -33,10 +33,9 @@ class InterfaceRolesTest {
     assertEquals(
         List.of(),
         interfaces.stream()
-            .filter(
-                type ->
-                    type.isAnnotatedWith(ConsumerType.class)
-                        == type.isAnnotatedWith(ProviderType.class))
+            .filter(type ->
+                type.isAnnotatedWith(ConsumerType.class)
+                    == type.isAnnotatedWith(ProviderType.class))
             .map(JavaClass::getName)
             .toList(),
         "each needs either @ConsumerType, if users may implement it, or @ProviderType");

@@ -41,11 +41,9 @@ class ManualLinksTest {
         List.of(),
         files(docs).stream()
             .filter(page -> docs.relativize(page).toString().matches("[^/]+/[^/]+\\.md"))
-            .map(
-                page ->
-                    "[%s](%s)"
-                        .formatted(
-                            text(page).split("\n", 2)[0].substring(2), docs.relativize(page)))
+            .map(page ->
+                "[%s](%s)"
+                    .formatted(text(page).split("\n", 2)[0].substring(2), docs.relativize(page)))
             .filter(link -> !index.contains(link))
             .toList());
   }

@@ -78,14 +78,13 @@ record PromisedApi(Set<String> shown, Map<String, Predicate<String>> partial) {
     Map<String, ExportedType> promised = reached(api);
     Map<String, ExportedPackage> packages = new TreeMap<>();
     api.packages()
-        .forEach(
-            (name, all) -> {
-              Map<String, ExportedType> types = new TreeMap<>(promised);
-              types.keySet().retainAll(all.types().keySet());
-              if (!types.isEmpty()) {
-                packages.put(name, new ExportedPackage(all.version(), types));
-              }
-            });
+        .forEach((name, all) -> {
+          Map<String, ExportedType> types = new TreeMap<>(promised);
+          types.keySet().retainAll(all.types().keySet());
+          if (!types.isEmpty()) {
+            packages.put(name, new ExportedPackage(all.version(), types));
+          }
+        });
     return new ExportedApi(packages);
   }
 

@@ -43,13 +43,12 @@ record BuildRun(int code, String said) {
   static Optional<Path> findGradle() {
     return Optional.ofNullable(System.getProperty("e2d.gradle"))
         .map(Path::of)
-        .or(
-            () ->
-                Pattern.compile(File.pathSeparator)
-                    .splitAsStream(System.getenv("PATH"))
-                    .map(directory -> Path.of(directory, "gradle"))
-                    .filter(Files::isExecutable)
-                    .findFirst())
+        .or(() ->
+            Pattern.compile(File.pathSeparator)
+                .splitAsStream(System.getenv("PATH"))
+                .map(directory -> Path.of(directory, "gradle"))
+                .filter(Files::isExecutable)
+                .findFirst())
         .map(Path::toAbsolutePath);
   }
 

@@ -100,9 +100,8 @@ public final class Chaos {
     Stream.concat(
             FaultCatalog.drawn().stream().flatMap(fault -> abilities.obstacle(fault).stream()),
             Stream.of(Factor.values())
-                .flatMap(
-                    f ->
-                        f.drawn().stream().flatMap(value -> abilities.obstacle(f, value).stream())))
+                .flatMap(f ->
+                    f.drawn().stream().flatMap(value -> abilities.obstacle(f, value).stream())))
         .forEach(obstacle -> out.println("not played on this machine: " + obstacle));
   }
 }

@@ -110,9 +110,8 @@ final class EverydayCluster {
   private static void start(List<ChaosNode> nodes, String template, PrintStream out) {
     List<CompletableFuture<Commands.Result>> starts =
         nodes.stream()
-            .map(
-                n ->
-                    CompletableFuture.supplyAsync(() -> n.e2d("start"), r -> new Thread(r).start()))
+            .map(n ->
+                CompletableFuture.supplyAsync(() -> n.e2d("start"), r -> new Thread(r).start()))
             .toList();
     for (int i = 0; i < nodes.size(); i++) {
       Commands.Result started = starts.get(i).join();

@@ -106,14 +106,13 @@ final class StoreBehindProxy implements AutoCloseable {
 
   private static <T> void aside(T socket, Work<T> work) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.on(socket);
-              } catch (IOException | UncheckedIOException e) {
-                LOG.log(Level.FINE, "a socket was closed", e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.on(socket);
+          } catch (IOException | UncheckedIOException e) {
+            LOG.log(Level.FINE, "a socket was closed", e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

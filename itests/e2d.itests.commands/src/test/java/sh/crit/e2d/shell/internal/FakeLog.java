@@ -38,10 +38,9 @@ final class FakeLog implements NodeLog {
   @Override
   public List<LoggerLevel> levels() {
     return Stream.of("ROOT", "io.netty", "sh.crit", "sh.crit.e2d", "sh.crit.e2d.core.Loop")
-        .map(
-            name ->
-                new LoggerLevel(
-                    name, changed.getOrDefault(name, "info"), name, changed.containsKey(name)))
+        .map(name ->
+            new LoggerLevel(
+                name, changed.getOrDefault(name, "info"), name, changed.containsKey(name)))
         .toList();
   }
 

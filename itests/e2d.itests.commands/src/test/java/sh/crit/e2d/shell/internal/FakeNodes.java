@@ -22,10 +22,8 @@ public final class FakeNodes implements Nodes {
     return all.stream()
         .filter(each -> each.node().equals(node))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.NOT_FOUND, "nodes.find", node, "there is no node " + node));
+        .orElseThrow(() ->
+            new E2dException(ErrorCode.NOT_FOUND, "nodes.find", node, "there is no node " + node));
   }
 
   @Override

@@ -337,14 +337,13 @@ class GogoModesTest {
     await()
         .atMost(LONG)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              if (shown().indexOf(text, seen) >= 0) {
-                return true;
-              }
-              client.keys("\r");
-              return false;
-            });
+        .until(() -> {
+          if (shown().indexOf(text, seen) >= 0) {
+            return true;
+          }
+          client.keys("\r");
+          return false;
+        });
     awaitShown(text);
   }
 
@@ -355,14 +354,13 @@ class GogoModesTest {
   }
 
   private CompletableFuture<Integer> watch(Client client) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return client.read(screen, new ByteArrayOutputStream());
-          } catch (IOException e) {
-            throw new CompletionException(e);
-          }
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      try {
+        return client.read(screen, new ByteArrayOutputStream());
+      } catch (IOException e) {
+        throw new CompletionException(e);
+      }
+    });
   }
 
   @Test

@@ -104,18 +104,16 @@ public final class EtcdConnection implements AutoCloseable {
 
   /** Returns the status of this member. */
   public StatusResponse status(Duration deadline) {
-    return call(
-        c ->
-            timed(MaintenanceGrpc.newBlockingStub(c), deadline)
-                .status(StatusRequest.getDefaultInstance()));
+    return call(c ->
+        timed(MaintenanceGrpc.newBlockingStub(c), deadline)
+            .status(StatusRequest.getDefaultInstance()));
   }
 
   /** Returns the members as this one knows them. */
   public MemberListResponse members(Duration deadline) {
-    return call(
-        c ->
-            timed(ClusterGrpc.newBlockingStub(c), deadline)
-                .memberList(MemberListRequest.getDefaultInstance()));
+    return call(c ->
+        timed(ClusterGrpc.newBlockingStub(c), deadline)
+            .memberList(MemberListRequest.getDefaultInstance()));
   }
 
   /** Returns a hash of all keys of this member up to a revision. */

@@ -63,19 +63,13 @@ class BrokenHealerSimTest {
         seen ->
             seen.cluster()
                 .value()
-                .flatMap(
-                    cluster ->
-                        cluster.members().stream()
-                            .filter(m -> m.isAt(seen.self().peerUrl()))
-                            .filter(
-                                m ->
-                                    seen.etcd()
-                                        .vitals()
-                                        .comparison()
-                                        .versions()
-                                        .contains(List.of(m.id())))
-                            .findFirst()
-                            .map(m -> new Step.Leave(cluster, m))));
+                .flatMap(cluster ->
+                    cluster.members().stream()
+                        .filter(m -> m.isAt(seen.self().peerUrl()))
+                        .filter(m ->
+                            seen.etcd().vitals().comparison().versions().contains(List.of(m.id())))
+                        .findFirst()
+                        .map(m -> new Step.Leave(cluster, m))));
   }
 
   @Test

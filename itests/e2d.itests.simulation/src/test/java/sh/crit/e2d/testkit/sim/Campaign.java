@@ -67,10 +67,9 @@ final class Campaign {
     runs.stream()
         .flatMap(r -> r.broken().stream())
         .findFirst()
-        .ifPresent(
-            failing -> {
-              throw new Shrinker(Variant.REAL).shrink(failing);
-            });
+        .ifPresent(failing -> {
+          throw new Shrinker(Variant.REAL).shrink(failing);
+        });
   }
 
   /** Returns the first seeds that did not end with a complete cluster. */
@@ -114,15 +113,15 @@ final class Campaign {
 
   private String paragraph() {
     return """
-        nodes %d: %d schedules, %d violations
-          complete at the end: %d; only an operator could go on: %d
-          writes acknowledged: %d; invariant checks: %d
-          faults: %s
-          actions on sick members: %s
-          seeds not complete: %s
-          seeds in which only an operator could go on: %s
-          seeds with a violation: %s
-        """
+    nodes %d: %d schedules, %d violations
+      complete at the end: %d; only an operator could go on: %d
+      writes acknowledged: %d; invariant checks: %d
+      faults: %s
+      actions on sick members: %s
+      seeds not complete: %s
+      seeds in which only an operator could go on: %s
+      seeds with a violation: %s
+    """
         .formatted(
             nodes,
             runs.size(),

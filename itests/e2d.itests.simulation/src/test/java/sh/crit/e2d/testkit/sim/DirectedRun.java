@@ -103,12 +103,11 @@ final class DirectedRun {
   /** Returns the machines whose etcd serves and takes part as a voter. */
   List<Machine> voters() {
     return machines().stream()
-        .filter(
-            m ->
-                m.host()
-                    .server()
-                    .filter(s -> s.serves() && !s.isStuck() && isVoter(s.data()))
-                    .isPresent())
+        .filter(m ->
+            m.host()
+                .server()
+                .filter(s -> s.serves() && !s.isStuck() && isVoter(s.data()))
+                .isPresent())
         .toList();
   }
 

@@ -81,11 +81,10 @@ final class FalseObservations {
     Optional<EtcdExit> exit =
         process
             .lastExit()
-            .map(
-                e ->
-                    e.detail().contains("crc mismatch")
-                        ? new EtcdExit(EtcdExit.Reason.CORRUPT, e.exitCode(), e.detail())
-                        : e);
+            .map(e ->
+                e.detail().contains("crc mismatch")
+                    ? new EtcdExit(EtcdExit.Reason.CORRUPT, e.exitCode(), e.detail())
+                    : e);
     EtcdProcessState believed =
         new EtcdProcessState(
             process.running(), process.pid(), process.adopted(), process.sinceNanos(), exit);

@@ -96,19 +96,18 @@ class GroupSimTest {
   void survivesWhatAnAutoScalingGroupDoes(String story, int size, String support, int seeds) {
     LongStream.rangeClosed(1, seeds)
         .parallel()
-        .mapToObj(
-            seed ->
-                new GroupPlan(
-                    seed,
-                    GroupStory.valueOf(story),
-                    size,
-                    0,
-                    GroupPlan.Support.valueOf(support),
-                    true,
-                    true,
-                    true,
-                    false,
-                    300))
+        .mapToObj(seed ->
+            new GroupPlan(
+                seed,
+                GroupStory.valueOf(story),
+                size,
+                0,
+                GroupPlan.Support.valueOf(support),
+                true,
+                true,
+                true,
+                false,
+                300))
         .forEach(plan -> new GroupSimulation(plan, Variant.REAL).run());
   }
 
@@ -125,13 +124,12 @@ class GroupSimTest {
     assertTrue(
         plans(1, story)
             .limit(20)
-            .anyMatch(
-                plan ->
-                    Played.of(plan, Variant.of(flaw))
-                            .violation()
-                            .filter(v -> v.invariant() == invariant)
-                            .isPresent()
-                        && Played.of(plan, Variant.REAL).violation().isEmpty()));
+            .anyMatch(plan ->
+                Played.of(plan, Variant.of(flaw))
+                        .violation()
+                        .filter(v -> v.invariant() == invariant)
+                        .isPresent()
+                    && Played.of(plan, Variant.REAL).violation().isEmpty()));
   }
 
   /**

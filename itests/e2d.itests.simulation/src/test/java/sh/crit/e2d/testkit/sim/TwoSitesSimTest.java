@@ -28,21 +28,19 @@ class TwoSitesSimTest {
     Map<TwoSites.End, Integer> ends = new ConcurrentSkipListMap<>();
     LongStream.range(first, first + count)
         .parallel()
-        .forEach(
-            seed -> {
-              try {
-                ends.merge(new TwoSites(seed, Variant.REAL).run(), 1, Integer::sum);
-              } catch (Violation violation) {
-                broken.put(seed, violation);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            ends.merge(new TwoSites(seed, Variant.REAL).run(), 1, Integer::sum);
+          } catch (Violation violation) {
+            broken.put(seed, violation);
+          }
+        });
     StringBuilder report =
         new StringBuilder(
             "%d schedules of two sites, %d violations; ends: %s%n"
                 .formatted(count, broken.size(), ends));
-    broken.forEach(
-        (seed, violation) ->
-            report.append(seed + ": " + violation.getMessage().split("\n", 2)[0] + "\n"));
+    broken.forEach((seed, violation) ->
+        report.append(seed + ": " + violation.getMessage().split("\n", 2)[0] + "\n"));
     CampaignReport.write("sites", report.toString());
     if (!broken.isEmpty()) {
       throw broken.values().iterator().next();

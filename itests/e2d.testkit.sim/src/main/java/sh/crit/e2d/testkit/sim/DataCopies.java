@@ -31,10 +31,9 @@ final class DataCopies {
   static boolean isDisplaced(List<EtcdHost> hosts, long memberId) {
     return hosts.stream()
         .filter(h -> h.disk().data().filter(d -> d.memberId() == memberId).isPresent())
-        .anyMatch(
-            h ->
-                listedAt(h).filter(url -> !url.equals(h.peerUrl())).isPresent()
-                    || hosts.stream().anyMatch(machine -> isAt(machine, h)));
+        .anyMatch(h ->
+            listedAt(h).filter(url -> !url.equals(h.peerUrl())).isPresent()
+                || hosts.stream().anyMatch(machine -> isAt(machine, h)));
   }
 
   /** Whether a learner's machine has another address: it joins again, since its data is a copy. */
@@ -49,15 +48,13 @@ final class DataCopies {
   static boolean areMoved(List<EtcdHost> hosts) {
     return hosts.stream()
         .flatMap(host -> intact(host).stream())
-        .anyMatch(
-            copy ->
-                hosts.stream()
-                    .anyMatch(
-                        host ->
-                            intact(host)
-                                .flatMap(other -> copy.membership().listed(other.memberId()))
-                                .filter(listed -> !listed.peerUrl().equals(host.peerUrl()))
-                                .isPresent()));
+        .anyMatch(copy ->
+            hosts.stream()
+                .anyMatch(host ->
+                    intact(host)
+                        .flatMap(other -> copy.membership().listed(other.memberId()))
+                        .filter(listed -> !listed.peerUrl().equals(host.peerUrl()))
+                        .isPresent()));
   }
 
   /** Whether a machine is where the data on another one lists that one. */
@@ -102,10 +99,8 @@ final class DataCopies {
    */
   boolean canElect(MemberData recovering) {
     return all.stream()
-        .anyMatch(
-            copy ->
-                isElectable(
-                    copy, copy == recovering ? recovering.beforeKept() : copy.membership()));
+        .anyMatch(copy ->
+            isElectable(copy, copy == recovering ? recovering.beforeKept() : copy.membership()));
   }
 
   private boolean isElectable(MemberData copy, RaftMembership known) {

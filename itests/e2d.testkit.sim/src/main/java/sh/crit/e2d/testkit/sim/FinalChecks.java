@@ -147,12 +147,11 @@ final class FinalChecks {
     List<EtcdHost> hosts = sim.machines().stream().map(Machine::host).toList();
     return sim.invariants().clusters().values().stream()
         .filter(ClusterHistory::led)
-        .anyMatch(
-            cluster -> {
-              DataCopies copies = DataCopies.of(hosts, cluster.id());
-              return copies.holders(cluster.membership()) >= cluster.membership().quorum()
-                  && !copies.canElect();
-            });
+        .anyMatch(cluster -> {
+          DataCopies copies = DataCopies.of(hosts, cluster.id());
+          return copies.holders(cluster.membership()) >= cluster.membership().quorum()
+              && !copies.canElect();
+        });
   }
 
   private static boolean refusesContinuation(Machine machine) {
@@ -170,14 +169,13 @@ final class FinalChecks {
    */
   private boolean isOutgrown(Machine machine) {
     return machine.host().disk().data().stream()
-        .anyMatch(
-            d ->
-                sim.invariants()
-                    .clusters()
-                    .get(d.clusterId())
-                    .membership()
-                    .listed(d.memberId())
-                    .isEmpty());
+        .anyMatch(d ->
+            sim.invariants()
+                .clusters()
+                .get(d.clusterId())
+                .membership()
+                .listed(d.memberId())
+                .isEmpty());
   }
 
   private Simulation.Outcome outcome(boolean goal, Map<FaultKind, Integer> faults) {
@@ -236,10 +234,9 @@ final class FinalChecks {
     return sim.machines().stream()
         .map(Machine::host)
         .filter(h -> h.server().isPresent())
-        .allMatch(
-            h ->
-                cluster.membership().listedMembers().stream()
-                    .anyMatch(m -> m.peerUrl().equals(h.peerUrl())));
+        .allMatch(h ->
+            cluster.membership().listedMembers().stream()
+                .anyMatch(m -> m.peerUrl().equals(h.peerUrl())));
   }
 
   private static boolean speaks(Decision decision) {
@@ -272,36 +269,34 @@ final class FinalChecks {
     for (Machine m : sim.machines()) {
       text.append("n").append(m.node() + 1).append(m.applianceRuns() ? "" : " (off)");
       m.snapshot()
-          .ifPresent(
-              s ->
-                  text.append(" situation ")
-                      .append(s.decision().situation().number())
-                      .append(' ')
-                      .append(s.decision().status())
-                      .append(": ")
-                      .append(s.decision().reason())
-                      .append("; waits for ")
-                      .append(s.decision().waitingFor())
-                      .append("; refuses ")
-                      .append(s.decision().refused())
-                      .append("; promises ")
-                      .append(s.seen().state().founding()));
+          .ifPresent(s ->
+              text.append(" situation ")
+                  .append(s.decision().situation().number())
+                  .append(' ')
+                  .append(s.decision().status())
+                  .append(": ")
+                  .append(s.decision().reason())
+                  .append("; waits for ")
+                  .append(s.decision().waitingFor())
+                  .append("; refuses ")
+                  .append(s.decision().refused())
+                  .append("; promises ")
+                  .append(s.seen().state().founding()));
       m.host().disk().data().ifPresent(d -> text.append("; data ").append(d.describe()));
       text.append(m.host().server().isPresent() ? "; etcd runs\n" : "; no etcd\n");
     }
     sim.invariants()
         .clusters()
         .values()
-        .forEach(
-            c ->
-                text.append(
-                    String.format(
-                        Locale.ROOT,
-                        "cluster %x%s: %s, %d writes acknowledged%n",
-                        c.id(),
-                        c.led() ? "" : " (never led)",
-                        c.membership(),
-                        c.acknowledged())));
+        .forEach(c ->
+            text.append(
+                String.format(
+                    Locale.ROOT,
+                    "cluster %x%s: %s, %d writes acknowledged%n",
+                    c.id(),
+                    c.led() ? "" : " (never led)",
+                    c.membership(),
+                    c.acknowledged())));
     return text.toString();
   }
 }

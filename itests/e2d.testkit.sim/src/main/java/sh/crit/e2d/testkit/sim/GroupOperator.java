@@ -40,13 +40,8 @@ record GroupOperator(Simulation sim) {
 
   private Optional<Machine> freshestVoter() {
     return sim.machines().stream()
-        .filter(
-            m ->
-                m.host()
-                    .disk()
-                    .data()
-                    .filter(d -> d.membership().isVoter(d.memberId()))
-                    .isPresent())
+        .filter(m ->
+            m.host().disk().data().filter(d -> d.membership().isVoter(d.memberId())).isPresent())
         .max(
             Comparator.comparing(
                 m -> m.host().disk().data().orElseThrow(),

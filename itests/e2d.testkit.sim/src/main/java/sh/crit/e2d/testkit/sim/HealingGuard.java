@@ -106,12 +106,11 @@ final class HealingGuard {
   private static boolean contradicts(
       RaftMembership membership, Map<Long, Long> versions, long own) {
     Map<Long, Integer> votes = new HashMap<>();
-    versions.forEach(
-        (id, version) -> {
-          if (version != own && membership.isVoter(id)) {
-            votes.merge(version, 1, Integer::sum);
-          }
-        });
+    versions.forEach((id, version) -> {
+      if (version != own && membership.isVoter(id)) {
+        votes.merge(version, 1, Integer::sum);
+      }
+    });
     return votes.values().stream().anyMatch(count -> count >= membership.quorum());
   }
 
@@ -198,10 +197,9 @@ final class HealingGuard {
     long working =
         basis.members().stream()
             .filter(m -> !m.learner() && m.id() != member.id())
-            .filter(
-                m ->
-                    holder(m.id()).map(this::of).stream()
-                        .allMatch(r -> r.lately(State.WORKS) || r.lately(State.UNKNOWN)))
+            .filter(m ->
+                holder(m.id()).map(this::of).stream()
+                    .allMatch(r -> r.lately(State.WORKS) || r.lately(State.UNKNOWN)))
             .count();
     require(
         working >= ClusterSpec.quorum(basis.voters() - 1), by, "heals at the cost of the quorum");
@@ -221,10 +219,9 @@ final class HealingGuard {
   private void joining(Machine by, Observation seen, ClusterReading basis) {
     List<List<Long>> versions =
         seen.peers().sightings().stream()
-            .filter(
-                s ->
-                    s.heardNanos() >= seen.cluster().atNanos()
-                        && s.info().data().isOf(basis.clusterId(), basis.leaderId()))
+            .filter(s ->
+                s.heardNanos() >= seen.cluster().atNanos()
+                    && s.info().data().isOf(basis.clusterId(), basis.leaderId()))
             .flatMap(s -> s.info().vitals().stream())
             .limit(1)
             .flatMap(vitals -> vitals.comparison().versions().stream())
@@ -234,10 +231,9 @@ final class HealingGuard {
     boolean disputed =
         versions.size() > 1
             && versions.stream()
-                .anyMatch(
-                    ids ->
-                        ids.contains(basis.leaderId())
-                            && ids.size() < ClusterSpec.quorum(basis.voters()));
+                .anyMatch(ids ->
+                    ids.contains(basis.leaderId())
+                        && ids.size() < ClusterSpec.quorum(basis.voters()));
     if (disputed) {
       Optional<Long> leaders = version(basis.leaderId());
       long agreeing = basis.members().stream().filter(m -> version(m.id()).equals(leaders)).count();

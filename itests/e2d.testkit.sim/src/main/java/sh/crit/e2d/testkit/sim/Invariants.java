@@ -215,13 +215,11 @@ final class Invariants implements EtcdListener {
   private boolean isGone(long memberId, int leader) {
     return hosts.get().stream()
         .filter(h -> h.disk().data().filter(d -> d.memberId() == memberId).isPresent())
-        .allMatch(
-            h ->
-                h.node() != leader
-                    && (network.silentFor(Channel.GOSSIP, h.node(), leader)
-                            >= consent.silenceBeforeRemoval(h.node()).toNanos()
-                        || network.sinceReconnection(Channel.GOSSIP, h.node(), leader)
-                            <= ON_ITS_WAY));
+        .allMatch(h ->
+            h.node() != leader
+                && (network.silentFor(Channel.GOSSIP, h.node(), leader)
+                        >= consent.silenceBeforeRemoval(h.node()).toNanos()
+                    || network.sinceReconnection(Channel.GOSSIP, h.node(), leader) <= ON_ITS_WAY));
   }
 
   private boolean isHeld(long memberId) {
@@ -391,15 +389,14 @@ final class Invariants implements EtcdListener {
   Optional<MemberData> removable(EtcdHost host) {
     return host.disk()
         .data()
-        .filter(
-            d -> {
-              ClusterHistory cluster = record(d);
-              int voters = cluster.membership().voters() - 1;
-              return cluster.led()
-                  && voters > 1
-                  && cluster.membership().isVoter(d.memberId())
-                  && holders(cluster) - 1 >= voters / 2 + 1;
-            });
+        .filter(d -> {
+          ClusterHistory cluster = record(d);
+          int voters = cluster.membership().voters() - 1;
+          return cluster.led()
+              && voters > 1
+              && cluster.membership().isVoter(d.memberId())
+              && holders(cluster) - 1 >= voters / 2 + 1;
+        });
   }
 
   /** Records the removal of the member at a peer URL, with data or without. */

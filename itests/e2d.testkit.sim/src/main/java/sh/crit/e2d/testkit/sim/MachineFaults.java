@@ -121,12 +121,11 @@ final class MachineFaults {
       sim.machines().stream()
           .filter(m -> m.applianceRuns() && m.host().disk().data().isEmpty())
           .findFirst()
-          .ifPresent(
-              spare -> {
-                spare.powerOff();
-                spare.copy(machine);
-                spare.startAppliance();
-              });
+          .ifPresent(spare -> {
+            spare.powerOff();
+            spare.copy(machine);
+            spare.startAppliance();
+          });
     }
   }
 

@@ -129,10 +129,9 @@ final class MachineGroup {
   List<HostPort> discover() throws E2dException {
     requireAnswer();
     return all.stream()
-        .filter(
-            m ->
-                answers != Answers.WITH_NOBODY
-                    && told(m).filter(GroupMachine.Phase::discovered).isPresent())
+        .filter(m ->
+            answers != Answers.WITH_NOBODY
+                && told(m).filter(GroupMachine.Phase::discovered).isPresent())
         .map(m -> m.machine().address())
         .toList();
   }

@@ -247,13 +247,11 @@ final class Operator {
         .diskContent()
         .rewind()
         .filter(r -> !r.decided())
-        .filter(
-            r ->
-                sim.machines().stream()
-                    .noneMatch(
-                        m ->
-                            m.diskContent().rewind().filter(r::isSame).isPresent()
-                                && m.host().peerUrl().equals(r.initiator())))
+        .filter(r ->
+            sim.machines().stream()
+                .noneMatch(m ->
+                    m.diskContent().rewind().filter(r::isSame).isPresent()
+                        && m.host().peerUrl().equals(r.initiator())))
         .isPresent();
   }
 

@@ -77,11 +77,8 @@ final class SickFaults {
     machine
         .host()
         .server()
-        .ifPresent(
-            server ->
-                during(
-                    3 * nanos,
-                    server.serves() && nanos % 2 == 0 ? server::deadlock : server::hang));
+        .ifPresent(server ->
+            during(3 * nanos, server.serves() && nanos % 2 == 0 ? server::deadlock : server::hang));
   }
 
   /** Cuts the links to the others; all links if the machine itself is among those. */

@@ -48,10 +48,9 @@ record SimEtcdFirst(Simulation sim, EtcdHost host, SimDisk.DiskContent disk) {
     return disk.owner()
         .bookmark()
         .filter(any -> sim.store().answers(host.node()))
-        .filter(
-            b ->
-                sim.variant().has(Variant.Flaw.SKIPS_COMPARISON)
-                    || sim.store().owner(host.node()).equals(Optional.of(b.record())))
+        .filter(b ->
+            sim.variant().has(Variant.Flaw.SKIPS_COMPARISON)
+                || sim.store().owner(host.node()).equals(Optional.of(b.record())))
         .map(b -> Evidence.of(sim.store().isDirectory(), b.shared()))
         .orElse(Evidence.NONE);
   }

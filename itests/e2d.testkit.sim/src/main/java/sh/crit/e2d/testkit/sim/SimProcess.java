@@ -124,11 +124,10 @@ final class SimProcess implements EtcdProcess {
     scheduler.block();
     host.server()
         .filter(EtcdServer::booted)
-        .ifPresent(
-            server -> {
-              server.hang(true);
-              sim.world().after(time.toNanos(), () -> server.hang(false));
-            });
+        .ifPresent(server -> {
+          server.hang(true);
+          sim.world().after(time.toNanos(), () -> server.hang(false));
+        });
   }
 
   @Override

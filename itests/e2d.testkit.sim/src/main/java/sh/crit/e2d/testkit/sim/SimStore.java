@@ -131,10 +131,9 @@ final class SimStore {
     Party own = party(data);
     return asksOwner
         && history(node)
-            .filter(
-                h ->
-                    !h.cluster().isSame(own)
-                        && !OwnerRecord.inForce(owner(node), h).owner().isSame(own))
+            .filter(h ->
+                !h.cluster().isSame(own)
+                    && !OwnerRecord.inForce(owner(node), h).owner().isSame(own))
             .isPresent();
   }
 

@@ -206,9 +206,8 @@ final class SimVitals implements VitalsSource {
     }
     untilComparison = SAMPLES_PER_COMPARISON;
     Map<Long, List<Long>> versions = new TreeMap<>();
-    compared.forEach(
-        data ->
-            versions.computeIfAbsent(data.version(), v -> new ArrayList<>()).add(data.memberId()));
+    compared.forEach(data ->
+        versions.computeIfAbsent(data.version(), v -> new ArrayList<>()).add(data.memberId()));
     // The order must not give away which version is the right one.
     return new Vitals.Comparison(
         own.clusterId(),

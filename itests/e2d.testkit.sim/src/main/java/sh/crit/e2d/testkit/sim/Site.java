@@ -138,10 +138,9 @@ final class Site {
 
   boolean owns() {
     return hasQuorum()
-        && finds(
-            s ->
-                s.verdict() == StoreStanding.Verdict.OWNER
-                    && s.finding() == StoreStanding.Finding.NONE);
+        && finds(s ->
+            s.verdict() == StoreStanding.Verdict.OWNER
+                && s.finding() == StoreStanding.Finding.NONE);
   }
 
   boolean hasData() {
@@ -166,11 +165,10 @@ final class Site {
   boolean waitsForOrder() {
     return machines.stream()
         .filter(m -> !m.runsFirstRelease())
-        .allMatch(
-            m ->
-                m.snapshot()
-                    .filter(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
-                    .isPresent());
+        .allMatch(m ->
+            m.snapshot()
+                .filter(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
+                .isPresent());
   }
 
   /** Whether all of its nodes have found this out about the store. */

@@ -26,11 +26,10 @@ public final class Trace {
     StringBuilder text = new StringBuilder();
     lines.stream()
         .skip(Math.max(0, lines.size() - count))
-        .forEach(
-            l ->
-                text.append(String.format(Locale.ROOT, "%9.3f ", l.nanos / 1e9))
-                    .append(l.text.get())
-                    .append('\n'));
+        .forEach(l ->
+            text.append(String.format(Locale.ROOT, "%9.3f ", l.nanos / 1e9))
+                .append(l.text.get())
+                .append('\n'));
     return text.toString();
   }
 }

@@ -43,13 +43,12 @@ final class AwsAnswers {
 
   private static String tags(Map<String, String> tags) {
     return tags.entrySet().stream()
-        .map(
-            t ->
-                "<item><key>"
-                    + escaped(t.getKey())
-                    + "</key><value>"
-                    + escaped(t.getValue())
-                    + "</value></item>")
+        .map(t ->
+            "<item><key>"
+                + escaped(t.getKey())
+                + "</key><value>"
+                + escaped(t.getValue())
+                + "</value></item>")
         .collect(Collectors.joining());
   }
 
@@ -61,17 +60,16 @@ final class AwsAnswers {
   static String group(String name, String healthChecks, List<FakeAws.Machine> machines) {
     String items =
         machines.stream()
-            .map(
-                m ->
-                    "<member><InstanceId>"
-                        + m.id
-                        + "</InstanceId><LifecycleState>"
-                        + m.lifecycle
-                        + "</LifecycleState><HealthStatus>"
-                        + m.health
-                        + "</HealthStatus><AvailabilityZone>"
-                        + m.zone
-                        + "</AvailabilityZone></member>")
+            .map(m ->
+                "<member><InstanceId>"
+                    + m.id
+                    + "</InstanceId><LifecycleState>"
+                    + m.lifecycle
+                    + "</LifecycleState><HealthStatus>"
+                    + m.health
+                    + "</HealthStatus><AvailabilityZone>"
+                    + m.zone
+                    + "</AvailabilityZone></member>")
             .collect(Collectors.joining());
     return "<member><AutoScalingGroupName>"
         + escaped(name)
@@ -94,11 +92,11 @@ final class AwsAnswers {
 
   static String assumed(String action) {
     return """
-        <%1$sResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><%1$sResult><Credentials>
-        <AccessKeyId>%2$s</AccessKeyId><SecretAccessKey>%3$s</SecretAccessKey>
-        <SessionToken>%4$s</SessionToken><Expiration>%5$s</Expiration>
-        </Credentials></%1$sResult></%1$sResponse>
-        """
+    <%1$sResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><%1$sResult><Credentials>
+    <AccessKeyId>%2$s</AccessKeyId><SecretAccessKey>%3$s</SecretAccessKey>
+    <SessionToken>%4$s</SessionToken><Expiration>%5$s</Expiration>
+    </Credentials></%1$sResult></%1$sResponse>
+    """
         .formatted(
             action,
             FakeAws.STS_KEY,

@@ -275,11 +275,10 @@ public final class FakeAws implements AutoCloseable {
 
   private String members(List<String> ids) {
     StringBuilder items = new StringBuilder();
-    groups.forEach(
-        (name, members) ->
-            machines.stream()
-                .filter(m -> ids.contains(m.id) && members.contains(m.id))
-                .forEach(m -> items.append(AwsAnswers.member(m, name))));
+    groups.forEach((name, members) ->
+        machines.stream()
+            .filter(m -> ids.contains(m.id) && members.contains(m.id))
+            .forEach(m -> items.append(AwsAnswers.member(m, name))));
     return AwsAnswers.autoScaling(
         "DescribeAutoScalingInstances", "AutoScalingInstances", items.toString(), "");
   }

@@ -100,9 +100,9 @@ public final class FakeMetadata {
   /** Returns temporary credentials like those of a machine or a container. */
   static String credentials(String key, String session) {
     return """
-        {"Code": "Success", "Type": "AWS-HMAC", "AccessKeyId": "%s", "SecretAccessKey": "%s",
-         "Token": "%s", "LastUpdated": "2020-01-01T00:00:00Z", "Expiration": "%s"}
-        """
+    {"Code": "Success", "Type": "AWS-HMAC", "AccessKeyId": "%s", "SecretAccessKey": "%s",
+     "Token": "%s", "LastUpdated": "2020-01-01T00:00:00Z", "Expiration": "%s"}
+    """
         .formatted(
             key,
             FakeAws.SECRET,

@@ -81,13 +81,13 @@ public final class RealApiServer implements AutoCloseable {
   /** Returns the text of a kubeconfig for the administrator. */
   public String kubeconfig() {
     return """
-        apiVersion: v1
-        kind: Config
-        clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
-        users: [{name: admin, user: {token: "%s"}}]
-        contexts: [{name: test, context: {cluster: test, user: admin}}]
-        current-context: test
-        """
+    apiVersion: v1
+    kind: Config
+    clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
+    users: [{name: admin, user: {token: "%s"}}]
+    contexts: [{name: test, context: {cluster: test, user: admin}}]
+    current-context: test
+    """
         .formatted(port, caCert, ADMIN);
   }
 

@@ -143,15 +143,14 @@ public final class RealEtcd implements AutoCloseable {
     await(name + " to serve")
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(
-            () -> {
-              boolean ended = !process.isAlive();
-              String log = logText();
-              if (ended) {
-                throw new AssertionError("etcd ended: " + log);
-              }
-              return log.contains("\"caller\":\"embed/serve.go");
-            });
+        .until(() -> {
+          boolean ended = !process.isAlive();
+          String log = logText();
+          if (ended) {
+            throw new AssertionError("etcd ended: " + log);
+          }
+          return log.contains("\"caller\":\"embed/serve.go");
+        });
     return this;
   }
 
@@ -164,10 +163,9 @@ public final class RealEtcd implements AutoCloseable {
     await(name + " to know the cluster's version")
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(
-            () ->
-                call("maintenance/status", "{}").has("leader")
-                    && !get("/version").contains("not_decided"));
+        .until(() ->
+            call("maintenance/status", "{}").has("leader")
+                && !get("/version").contains("not_decided"));
     return this;
   }
 

@@ -129,18 +129,17 @@ public final class DataVersions {
         .map(this::versions)
         .filter(found -> found.size() > 1)
         .findFirst()
-        .map(
-            found ->
-                new Ailment(
-                    "",
-                    Cause.DATA_DIFFERS,
-                    "the members' data differs, and no version has a majority: "
-                        + found.stream()
-                            .map(DataVersions::names)
-                            .collect(Collectors.joining(" against ")),
-                    "e2d changes nothing; compare the keys that e2d status lists,"
-                        + " run e2d leave --without-backup on every node that has wrong"
-                        + " data, and then e2d resume on each of them"));
+        .map(found ->
+            new Ailment(
+                "",
+                Cause.DATA_DIFFERS,
+                "the members' data differs, and no version has a majority: "
+                    + found.stream()
+                        .map(DataVersions::names)
+                        .collect(Collectors.joining(" against ")),
+                "e2d changes nothing; compare the keys that e2d status lists,"
+                    + " run e2d leave --without-backup on every node that has wrong"
+                    + " data, and then e2d resume on each of them"));
   }
 
   private static String names(List<Member> some) {

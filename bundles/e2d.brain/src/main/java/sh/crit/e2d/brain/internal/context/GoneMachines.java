@@ -44,11 +44,10 @@ public final class GoneMachines {
     return placements
         .all()
         .filter(p -> Placements.isOf(p, node) && placements.isGone(p))
-        .anyMatch(
-            p ->
-                p.machine().isEmpty()
-                    || context.cluster().isPresent()
-                    || (doubts().isEmpty() && !awaitsVolumes()));
+        .anyMatch(p ->
+            p.machine().isEmpty()
+                || context.cluster().isPresent()
+                || (doubts().isEmpty() && !awaitsVolumes()));
   }
 
   /** Whether the volumes of machines that are gone may still come back. */

@@ -35,10 +35,9 @@ public final class MemberElsewhere {
     Stream<Awaited> silent =
         DuplicateMembers.holders(context.silent(), cluster.clusterId(), listed.id())
             .filter(p -> !DuplicateMembers.isHere(context, p))
-            .map(
-                p ->
-                    WaitingState.MEMBER_ELSEWHERE.of(
-                        label(p) + " held that member's data when it was last reachable"));
+            .map(p ->
+                WaitingState.MEMBER_ELSEWHERE.of(
+                    label(p) + " held that member's data when it was last reachable"));
     return Stream.concat(present, silent).findFirst();
   }
 
@@ -46,12 +45,11 @@ public final class MemberElsewhere {
   private static Optional<Awaited> answering(ClusterReading cluster, Member listed) {
     return Optional.of(cluster.endpoint())
         .filter(listed.clientUrls()::contains)
-        .map(
-            url ->
-                WaitingState.SHARED_ADDRESS.of(
-                    "the etcd that answers for this member at "
-                        + url
-                        + " to stop, or another address for this node"));
+        .map(url ->
+            WaitingState.SHARED_ADDRESS.of(
+                "the etcd that answers for this member at "
+                    + url
+                    + " to stop, or another address for this node"));
   }
 
   /** A node with the member's name, whose data is not known yet, may hold that member's data. */
@@ -61,10 +59,9 @@ public final class MemberElsewhere {
         .filter(p -> !DuplicateMembers.isHere(context, p))
         .filter(p -> p.data().state() == DataDescriptor.State.UNKNOWN)
         .findFirst()
-        .map(
-            p ->
-                WaitingState.OTHER_NODE.of(
-                    label(p) + ", which has that member's name, to report its data"));
+        .map(p ->
+            WaitingState.OTHER_NODE.of(
+                label(p) + ", which has that member's name, to report its data"));
   }
 
   private static String label(NodeInfo peer) {

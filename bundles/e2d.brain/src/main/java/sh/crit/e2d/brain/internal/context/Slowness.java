@@ -73,21 +73,19 @@ public final class Slowness {
     }
     return better(node, Cause.SLOW_DISK)
         .map(other -> "against " + Math.max(1, sync(other)) + " ms on " + other.name())
-        .or(
-            () ->
-                Optional.of(heartbeat(node))
-                    .filter(any -> missesHeartbeats(node) && !all(Slowness::missesHeartbeats)))
-        .flatMap(
-            scale ->
-                node.has(
-                    Cause.SLOW_DISK,
-                    "the disk of "
-                        + node.name()
-                        + " is slow: a sync takes "
-                        + sync(node)
-                        + " ms, "
-                        + scale,
-                    FASTER_DISK));
+        .or(() ->
+            Optional.of(heartbeat(node))
+                .filter(any -> missesHeartbeats(node) && !all(Slowness::missesHeartbeats)))
+        .flatMap(scale ->
+            node.has(
+                Cause.SLOW_DISK,
+                "the disk of "
+                    + node.name()
+                    + " is slow: a sync takes "
+                    + sync(node)
+                    + " ms, "
+                    + scale,
+                FASTER_DISK));
   }
 
   Optional<Ailment> processor(MeasuredNode node) {
@@ -116,19 +114,18 @@ public final class Slowness {
       return Optional.empty();
     }
     return better(node, Cause.SLOW_LINKS)
-        .flatMap(
-            other ->
-                node.has(
-                    Cause.SLOW_LINKS,
-                    "the network of "
-                        + node.name()
-                        + " is slow: a round trip to a quorum takes "
-                        + roundTrip(node)
-                        + " ms, against "
-                        + Math.max(1, roundTrip(other))
-                        + " ms from "
-                        + other.name(),
-                    "run e2d doctor to see each round trip"));
+        .flatMap(other ->
+            node.has(
+                Cause.SLOW_LINKS,
+                "the network of "
+                    + node.name()
+                    + " is slow: a round trip to a quorum takes "
+                    + roundTrip(node)
+                    + " ms, against "
+                    + Math.max(1, roundTrip(other))
+                    + " ms from "
+                    + other.name(),
+                "run e2d doctor to see each round trip"));
   }
 
   /** What all voters have alike. No action helps against it. */

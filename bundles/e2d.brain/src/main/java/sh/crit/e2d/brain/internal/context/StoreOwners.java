@@ -116,10 +116,9 @@ public final class StoreOwners {
    */
   public static Optional<Decision> refuseLateMember(RuleContext context, Ballot ballot) {
     return context.clusterPeers().stream()
-        .filter(
-            p ->
-                !isOwner(context)
-                    && ballot.founders().stream().anyMatch(f -> f.peerUrl().equals(p.peerUrl())))
+        .filter(p ->
+            !isOwner(context)
+                && ballot.founders().stream().anyMatch(f -> f.peerUrl().equals(p.peerUrl())))
         .flatMap(p -> successorOf(p).stream())
         .findFirst()
         .map(successor -> replacedBy(context, successor));

@@ -74,10 +74,9 @@ public final class Tenures {
         ? givesUpSeat(context, context.state().stance(), own(context))
         : context
             .nodeOf(member)
-            .filter(
-                p ->
-                    p.machine().isPresent()
-                        && givesUpSeat(context, p.stance().orElse(Stance.ACTIVE), of(p)))
+            .filter(p ->
+                p.machine().isPresent()
+                    && givesUpSeat(context, p.stance().orElse(Stance.ACTIVE), of(p)))
             .isPresent();
   }
 

@@ -30,13 +30,12 @@ public final class Zones {
     context.seen().peers().sightings().stream()
         .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
         .map(PeerSighting::info)
-        .forEach(
-            p ->
-                byPeerUrl.put(
-                    p.peerUrl(),
-                    announced(p)
-                        .or(() -> context.platform().at(p.gossip()).map(CloudMachine::zone))
-                        .orElse("")));
+        .forEach(p ->
+            byPeerUrl.put(
+                p.peerUrl(),
+                announced(p)
+                    .or(() -> context.platform().at(p.gossip()).map(CloudMachine::zone))
+                    .orElse("")));
     byPeerUrl.put(context.self().peerUrl(), context.platform().zone(context.spec()));
     byPeerUrl.values().removeIf(String::isEmpty);
   }
@@ -86,15 +85,14 @@ public final class Zones {
     return zones.stream()
         .filter(zone -> voters(cluster, zone) >= ClusterSpec.quorum(cluster.voters()))
         .findFirst()
-        .map(
-            zone ->
-                "zone "
-                    + zone
-                    + " has "
-                    + voters(cluster, zone)
-                    + " of the "
-                    + cluster.voters()
-                    + " voters, so the cluster loses its quorum if that zone fails; "
-                    + remedy);
+        .map(zone ->
+            "zone "
+                + zone
+                + " has "
+                + voters(cluster, zone)
+                + " of the "
+                + cluster.voters()
+                + " voters, so the cluster loses its quorum if that zone fails; "
+                + remedy);
   }
 }

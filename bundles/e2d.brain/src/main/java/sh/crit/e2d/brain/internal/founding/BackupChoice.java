@@ -122,10 +122,9 @@ public final class BackupChoice {
     }
     return KnownBackups.all(context).stream()
         .filter(o -> o.id().equals(ballot.backup()))
-        .anyMatch(
-            proposed ->
-                own.filter(o -> o.isBetterThan(proposed)).isEmpty()
-                    || KnownBackups.best(context).filter(proposed::equals).isPresent());
+        .anyMatch(proposed ->
+            own.filter(o -> o.isBetterThan(proposed)).isEmpty()
+                || KnownBackups.best(context).filter(proposed::equals).isPresent());
   }
 
   /**

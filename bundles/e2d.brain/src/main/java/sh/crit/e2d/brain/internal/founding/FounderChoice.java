@@ -34,19 +34,17 @@ final class FounderChoice {
         .founding()
         .current()
         .map(Ballot::founders)
-        .filter(
-            list ->
-                list.size() == context.size() && all.containsAll(list) && list.contains(all.get(0)))
+        .filter(list ->
+            list.size() == context.size() && all.containsAll(list) && list.contains(all.get(0)))
         .orElseGet(() -> spread(zones, all, context.size()));
   }
 
   private static List<Ballot.Founder> spread(Zones zones, List<Ballot.Founder> all, int size) {
     Comparator<Ballot.Founder> byRankInZone =
-        Comparator.comparingLong(
-            f ->
-                all.subList(0, all.indexOf(f)).stream()
-                    .filter(other -> zones.at(other.peerUrl()).equals(zones.at(f.peerUrl())))
-                    .count());
+        Comparator.comparingLong(f ->
+            all.subList(0, all.indexOf(f)).stream()
+                .filter(other -> zones.at(other.peerUrl()).equals(zones.at(f.peerUrl())))
+                .count());
     return all.stream().sorted(byRankInZone).limit(size).sorted(NonFounders.ORDER).toList();
   }
 

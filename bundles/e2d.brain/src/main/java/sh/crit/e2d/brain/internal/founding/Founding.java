@@ -93,11 +93,10 @@ public final class Founding {
     return ballot.founders().contains(context.self().founder())
         && ballot.founders().stream()
             .filter(f -> !f.name().equals(context.self().name()))
-            .allMatch(
-                f ->
-                    Stream.concat(context.present().stream(), context.silent().stream())
-                        .filter(p -> p.name().equals(f.name()))
-                        .anyMatch(p -> p.founding().current().filter(ballot::isSame).isPresent()));
+            .allMatch(f ->
+                Stream.concat(context.present().stream(), context.silent().stream())
+                    .filter(p -> p.name().equals(f.name()))
+                    .anyMatch(p -> p.founding().current().filter(ballot::isSame).isPresent()));
   }
 
   /**
@@ -185,15 +184,12 @@ public final class Founding {
       return true;
     }
     return own.current()
-        .filter(
-            b ->
-                b.founders().stream()
-                    .allMatch(
-                        f ->
-                            f.name().equals(context.self().name())
-                                || isGone(context, f)
-                                || empty(context).stream()
-                                    .anyMatch(p -> p.name().equals(f.name()))))
+        .filter(b ->
+            b.founders().stream()
+                .allMatch(f ->
+                    f.name().equals(context.self().name())
+                        || isGone(context, f)
+                        || empty(context).stream().anyMatch(p -> p.name().equals(f.name()))))
         .isPresent();
   }
 
@@ -242,10 +238,9 @@ public final class Founding {
 
   private static boolean keepsPromises(RuleContext context, Ballot next) {
     return context.state().founding().votes().stream()
-        .allMatch(
-            v ->
-                v.overlap(next) + v.founders().stream().filter(f -> isGone(context, f)).count()
-                    >= ClusterSpec.quorum(v.founders().size()));
+        .allMatch(v ->
+            v.overlap(next) + v.founders().stream().filter(f -> isGone(context, f)).count()
+                >= ClusterSpec.quorum(v.founders().size()));
   }
 
   /** A founder that is gone starts nothing, like one that has promised another ballot. */
@@ -279,13 +274,9 @@ public final class Founding {
     }
     return BackupChoice.waitForAnnouncements(context, list)
         .or(() -> BackupChoice.untilReadable(context, list))
-        .orElseGet(
-            () ->
-                proposeAnew(
-                    context,
-                    Math.max(highest, own.map(Ballot::number).orElse(0L)) + 1,
-                    list,
-                    builder));
+        .orElseGet(() ->
+            proposeAnew(
+                context, Math.max(highest, own.map(Ballot::number).orElse(0L)) + 1, list, builder));
   }
 
   private static Decision proposeAnew(
@@ -366,10 +357,9 @@ public final class Founding {
     }
     waits.addAll(BackupChoice.contradictions(context, peers));
     own.filter(b -> FoundingFromBackup.isGivenUp(context, b))
-        .map(
-            b ->
-                WaitingState.OTHER_NODE.of(
-                    all.get(0).name() + " to propose a backup other than " + b.backup()))
+        .map(b ->
+            WaitingState.OTHER_NODE.of(
+                all.get(0).name() + " to propose a backup other than " + b.backup()))
         .ifPresent(waits::add);
     return builder.wait(
         NodeStatus.FOUNDING,

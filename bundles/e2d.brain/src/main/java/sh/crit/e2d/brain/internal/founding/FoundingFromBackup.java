@@ -129,11 +129,10 @@ public final class FoundingFromBackup {
       boolean replaced =
           context.store().value().filter(s -> s.trace() != RestoreTrace.NONE).isPresent();
       return StoreOwners.refuseLateMember(context, ballot)
-          .or(
-              () ->
-                  replaced || context.store().isPending()
-                      ? StoreOwners.beforeStart(context)
-                      : StoreOwners.claim(context));
+          .or(() ->
+              replaced || context.store().isPending()
+                  ? StoreOwners.beforeStart(context)
+                  : StoreOwners.claim(context));
     }
     // Unless only other nodes can read the store, one of the founders claims it first.
     boolean received =
@@ -206,13 +205,10 @@ public final class FoundingFromBackup {
         .filter(b -> !context.memory().restoreProgress().marked().equals(b.token()))
         .filter(b -> cluster.leaderId() == context.data().memberId())
         .filter(b -> context.readingIsAfterLastStep())
-        .map(
-            b ->
-                new DecisionBuilder(context, situation(context, true))
-                    .step(
-                        NodeStatus.RUNNING,
-                        markReason(context, b),
-                        new Step.MarkRestored(cluster, b)));
+        .map(b ->
+            new DecisionBuilder(context, situation(context, true))
+                .step(
+                    NodeStatus.RUNNING, markReason(context, b), new Step.MarkRestored(cluster, b)));
   }
 
   /** Each later leader repeats the step, and must not announce the old restore as a new one. */

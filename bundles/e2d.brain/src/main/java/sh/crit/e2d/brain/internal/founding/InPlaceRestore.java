@@ -120,10 +120,8 @@ public final class InPlaceRestore {
             || context.seen().lastStep().filter(r -> !r.done()).isPresent();
     return decidedOrder(context)
         .filter(r -> stuck && decision.step().isEmpty())
-        .map(
-            r ->
-                DecisionBuilder.alsoWaiting(
-                    decision, List.of(WaitingState.LOST_BACKUP.of(r.backup()))))
+        .map(r ->
+            DecisionBuilder.alsoWaiting(decision, List.of(WaitingState.LOST_BACKUP.of(r.backup()))))
         .orElse(decision);
   }
 
@@ -156,16 +154,13 @@ public final class InPlaceRestore {
     return decidedOrder(context)
         .filter(r -> holds(context.data(), r) && !context.etcd().running())
         .filter(r -> !r.concerns(context.self().peerUrl()))
-        .filter(
-            r ->
-                r.members().stream()
-                    .allMatch(
-                        m ->
-                            context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
-        .map(
-            r ->
-                new DecisionBuilder(context, Situation.RESTORE_ORDERED)
-                    .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way")));
+        .filter(r ->
+            r.members().stream()
+                .allMatch(
+                    m -> context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
+        .map(r ->
+            new DecisionBuilder(context, Situation.RESTORE_ORDERED)
+                .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way")));
   }
 
   private static boolean holds(DataDescriptor data, Rewind rewind) {
@@ -277,9 +272,8 @@ public final class InPlaceRestore {
   /** Whether a node has decided the order, or has founded the new cluster. */
   private static boolean isDecided(RuleContext context, Rewind own) {
     return context.clusterPeers().stream()
-        .anyMatch(
-            p ->
-                p.rewind().filter(r -> r.decided() && own.isSame(r)).isPresent()
-                    || promisesInstead(p, own));
+        .anyMatch(p ->
+            p.rewind().filter(r -> r.decided() && own.isSame(r)).isPresent()
+                || promisesInstead(p, own));
   }
 }

@@ -134,10 +134,8 @@ public final class KnownBackups {
     return state
         .newest()
         .map(Offer::id)
-        .filter(
-            id ->
-                id.equals(backup)
-                    || (state.awaitsChoice() && DoubtedStates.isOfSameBackup(id, backup)))
+        .filter(id ->
+            id.equals(backup) || (state.awaitsChoice() && DoubtedStates.isOfSameBackup(id, backup)))
         .isPresent();
   }
 
@@ -166,12 +164,11 @@ public final class KnownBackups {
     Optional<Offer> best = best(context);
     context.silent().stream()
         .filter(p -> ConfigurationConflicts.between(context, p).isEmpty())
-        .filter(
-            p ->
-                told(p)
-                    .filter(b -> !isRejected(context, b))
-                    .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
-                    .isPresent())
+        .filter(p ->
+            told(p)
+                .filter(b -> !isRejected(context, b))
+                .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
+                .isPresent())
         .map(p -> untold(p, true, unreachable(p)))
         .forEach(untold::add);
     return untold;

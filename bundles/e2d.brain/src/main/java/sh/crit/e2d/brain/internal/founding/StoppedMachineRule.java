@@ -29,10 +29,9 @@ public final class StoppedMachineRule {
     }
     return Optional.of(awaited(context))
         .filter(waits -> !waits.isEmpty())
-        .map(
-            waits ->
-                new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
-                    .wait(NodeStatus.WAITING, REASON, waits));
+        .map(waits ->
+            new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+                .wait(NodeStatus.WAITING, REASON, waits));
   }
 
   /** Comes after the question to the store's owner, so that the two waits overlap. */
@@ -60,10 +59,9 @@ public final class StoppedMachineRule {
       return List.of(WaitingState.DISCOVERY.of("the platform's list of machines: " + problem));
     }
     return machines.awaited().stream()
-        .map(
-            m ->
-                WaitingState.STOPPED_MACHINE.of(
-                    m.id(), m.state().name().toLowerCase(Locale.ROOT), m.id()))
+        .map(m ->
+            WaitingState.STOPPED_MACHINE.of(
+                m.id(), m.state().name().toLowerCase(Locale.ROOT), m.id()))
         .toList();
   }
 }

@@ -53,13 +53,12 @@ final class HungEtcd {
     return checkup
         .hung(checkup.self())
         .filter(hung -> checkup.self().vitals().progress().pid() == pid)
-        .map(
-            hung ->
-                new Healing.Treatment(
-                    Situation.HUNG_ETCD,
-                    hung,
-                    new Step.AbortEtcd(pid, context.self().clientUrl()),
-                    obstacle(context)));
+        .map(hung ->
+            new Healing.Treatment(
+                Situation.HUNG_ETCD,
+                hung,
+                new Step.AbortEtcd(pid, context.self().clientUrl()),
+                obstacle(context)));
   }
 
   private static String obstacle(RuleContext context) {
@@ -108,9 +107,8 @@ final class HungEtcd {
     MeasuredNode self = checkup.self();
     long remaining =
         checkup.nodes().stream()
-            .filter(
-                n ->
-                    n.votes() || (n.onlyVotes() && checkup.isHung(n) && TURNS.compare(n, self) > 0))
+            .filter(n ->
+                n.votes() || (n.onlyVotes() && checkup.isHung(n) && TURNS.compare(n, self) > 0))
             .count();
     boolean served =
         context.withoutQuorumNanos() < UNSERVED_NANOS
@@ -136,9 +134,7 @@ final class HungEtcd {
     return checkup.self().vitals().progress().idleMillis()
             > context.spec().healthTimeout().toMillis()
         && checkup.nodes().stream()
-            .anyMatch(
-                n ->
-                    n.stance() == Stance.ACTIVE
-                        && (!n.isVoter() || withoutData.contains(n.name())));
+            .anyMatch(n ->
+                n.stance() == Stance.ACTIVE && (!n.isVoter() || withoutData.contains(n.name())));
   }
 }

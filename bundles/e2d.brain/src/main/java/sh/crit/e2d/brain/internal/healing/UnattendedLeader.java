@@ -58,17 +58,16 @@ final class UnattendedLeader {
     return leader(context)
         .filter(leader -> checkup.reachesQuorum(checkup.self(), any -> true))
         .filter(leader -> !isOnlyCutOffFromSelf(checkup, leader))
-        .map(
-            leader ->
-                new Healing.Treatment(
-                    Situation.UNATTENDED_LEADER,
-                    new Ailment(
-                        leader.name(),
-                        Ailment.Cause.PORT_UNREACHABLE,
-                        "e2d on the leader " + leader.name() + " is unreachable",
-                        "start e2d there"),
-                    new Step.TakeLeadership(leader, term, context.self().clientUrl()),
-                    obstacle(context)));
+        .map(leader ->
+            new Healing.Treatment(
+                Situation.UNATTENDED_LEADER,
+                new Ailment(
+                    leader.name(),
+                    Ailment.Cause.PORT_UNREACHABLE,
+                    "e2d on the leader " + leader.name() + " is unreachable",
+                    "start e2d there"),
+                new Step.TakeLeadership(leader, term, context.self().clientUrl()),
+                obstacle(context)));
   }
 
   /** The voters that could lead, in the order of their turns. */

@@ -65,20 +65,18 @@ public final class UselessMember {
     Checkup checkup = context.checkup();
     return context.memory().sickness().uselessSince().keySet().stream()
         .flatMap(id -> checkup.node(id).stream())
-        .filter(
-            node ->
-                isUseless(checkup, node)
-                    && node.stance() == Stance.ACTIVE
-                    && isOverdue(context, node)
-                    && spare(context).isPresent())
+        .filter(node ->
+            isUseless(checkup, node)
+                && node.stance() == Stance.ACTIVE
+                && isOverdue(context, node)
+                && spare(context).isPresent())
         .findFirst()
-        .map(
-            node ->
-                new Healing.Treatment(
-                    Situation.USELESS_MEMBER,
-                    checkup.sickness(node).orElseThrow(),
-                    new Step.RemoveUseless(cluster, node.member().orElseThrow()),
-                    Healing.obstacleToRemoval(context, cluster, node)));
+        .map(node ->
+            new Healing.Treatment(
+                Situation.USELESS_MEMBER,
+                checkup.sickness(node).orElseThrow(),
+                new Step.RemoveUseless(cluster, node.member().orElseThrow()),
+                Healing.obstacleToRemoval(context, cluster, node)));
   }
 
   /**
@@ -105,11 +103,8 @@ public final class UselessMember {
             .map(NodeInfo::name)
             .toList();
     return checkup.nodes().stream()
-        .filter(
-            n ->
-                n.member().isEmpty()
-                    && n.stance() == Stance.ACTIVE
-                    && checkup.sickness(n).isEmpty())
+        .filter(n ->
+            n.member().isEmpty() && n.stance() == Stance.ACTIVE && checkup.sickness(n).isEmpty())
         .map(MeasuredNode::name)
         .filter(waiting::contains)
         .findFirst();

@@ -72,16 +72,15 @@ public final class AddressChange {
         .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
         .filter(m -> members.size() > 1 && !hasListened(context))
         .findFirst()
-        .map(
-            m ->
-                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                    .wait(
-                        NodeStatus.STARTING,
-                        "the cluster lists this member at " + String.join(",", m.peerUrls()),
-                        List.of(
-                            WaitingState.MOMENT.of(
-                                HumanText.duration(listening(context))
-                                    + " after the start, to detect any other node that has the same data"))));
+        .map(m ->
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .wait(
+                    NodeStatus.STARTING,
+                    "the cluster lists this member at " + String.join(",", m.peerUrls()),
+                    List.of(
+                        WaitingState.MOMENT.of(
+                            HumanText.duration(listening(context))
+                                + " after the start, to detect any other node that has the same data"))));
   }
 
   /**
@@ -95,13 +94,12 @@ public final class AddressChange {
         .filter(m -> !context.goneMachines().hasLeftVolumeHere())
         .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
         .filter(m -> context.readingIsAfterLastStep())
-        .map(
-            m ->
-                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                    .step(
-                        NodeStatus.JOINING,
-                        "the data belongs to a member on another machine, which is gone",
-                        new Step.RemoveStale(cluster, m)));
+        .map(m ->
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .step(
+                    NodeStatus.JOINING,
+                    "the data belongs to a member on another machine, which is gone",
+                    new Step.RemoveStale(cluster, m)));
   }
 
   private static boolean hasListened(RuleContext context) {
@@ -156,14 +154,13 @@ public final class AddressChange {
         .member(context.data().memberId())
         .filter(m -> m.learner() && !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
         .filter(m -> hasListened(context) && DuplicateMembers.lines(context).isEmpty())
-        .map(
-            m ->
-                context.readingIsAfterLastStep()
-                    ? builder.step(NodeStatus.JOINING, why, new Step.RemoveStale(cluster, m))
-                    : builder.wait(
-                        NodeStatus.JOINING,
-                        why,
-                        List.of(WaitingState.MOMENT.of("an up-to-date member list"))));
+        .map(m ->
+            context.readingIsAfterLastStep()
+                ? builder.step(NodeStatus.JOINING, why, new Step.RemoveStale(cluster, m))
+                : builder.wait(
+                    NodeStatus.JOINING,
+                    why,
+                    List.of(WaitingState.MOMENT.of("an up-to-date member list"))));
   }
 
   /**
@@ -175,13 +172,12 @@ public final class AddressChange {
     return Optional.of(own)
         .filter(m -> !m.peerUrls().isEmpty() && !m.isAt(context.self().peerUrl()))
         .filter(m -> runs > context.spec().healthTimeout().toNanos())
-        .map(
-            m ->
-                new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
-                    .step(
-                        NodeStatus.LEARNER,
-                        "the address of this learner has changed, and it does not catch up",
-                        new Step.Halt(context.self().clientUrl())));
+        .map(m ->
+            new DecisionBuilder(context, Situation.ADDRESS_CHANGED)
+                .step(
+                    NodeStatus.LEARNER,
+                    "the address of this learner has changed, and it does not catch up",
+                    new Step.Halt(context.self().clientUrl())));
   }
 
   /**
@@ -217,19 +213,17 @@ public final class AddressChange {
     List<Member> members = context.data().members();
     boolean found =
         members.stream()
-            .anyMatch(
-                m ->
-                    (m.id() == context.data().memberId() && m.isAt(context.self().peerUrl()))
-                        || context.clusterPeers().stream()
-                            .anyMatch(p -> p.name().equals(m.name()) && m.isAt(p.peerUrl())));
+            .anyMatch(m ->
+                (m.id() == context.data().memberId() && m.isAt(context.self().peerUrl()))
+                    || context.clusterPeers().stream()
+                        .anyMatch(p -> p.name().equals(m.name()) && m.isAt(p.peerUrl())));
     return found || members.isEmpty()
         ? List.of()
         : context.clusterPeers().stream()
             .filter(p -> p.etcdRunning() && p.data().state() == DataDescriptor.State.UNKNOWN)
-            .map(
-                p ->
-                    WaitingState.OTHER_NODE.of(
-                        "etcd on " + p.name() + " to stop, so that its data can be read"))
+            .map(p ->
+                WaitingState.OTHER_NODE.of(
+                    "etcd on " + p.name() + " to stop, so that its data can be read"))
             .toList();
   }
 
@@ -241,11 +235,10 @@ public final class AddressChange {
   /** Whether a node that is present is not where this data lists the member of its name. */
   private static boolean hasNewAddress(RuleContext context, DataDescriptor data) {
     return data.members().stream()
-        .anyMatch(
-            m ->
-                (m.name().equals(context.self().name()) && !m.isAt(context.self().peerUrl()))
-                    || context.clusterPeers().stream()
-                        .anyMatch(p -> p.name().equals(m.name()) && !m.isAt(p.peerUrl())));
+        .anyMatch(m ->
+            (m.name().equals(context.self().name()) && !m.isAt(context.self().peerUrl()))
+                || context.clusterPeers().stream()
+                    .anyMatch(p -> p.name().equals(m.name()) && !m.isAt(p.peerUrl())));
   }
 
   /**
@@ -324,12 +317,11 @@ public final class AddressChange {
             .filter(s -> at(voters, s.peerUrl(), s.data().memberId()).isEmpty())
             .toList();
     return startable.stream()
-        .noneMatch(
-            candidate ->
-                startable.stream()
-                        .filter(s -> !s.equals(candidate) && s.mayElect(candidate))
-                        .filter(s -> s.finds(candidate) || candidate.finds(s))
-                        .count()
-                    >= ClusterSpec.quorum(voters.size()) - 1);
+        .noneMatch(candidate ->
+            startable.stream()
+                    .filter(s -> !s.equals(candidate) && s.mayElect(candidate))
+                    .filter(s -> s.finds(candidate) || candidate.finds(s))
+                    .count()
+                >= ClusterSpec.quorum(voters.size()) - 1);
   }
 }

@@ -91,16 +91,15 @@ public final class DivergedClusters {
    */
   private static Optional<Decision> leftBehind(RuleContext context) {
     return AbandonedCopies.byOthers(context)
-        .map(
-            r ->
-                r.isBehind(context.data())
-                    ? refuse(context, "the nodes that recovered it without this one", WRITES_BEYOND)
-                    : new DecisionBuilder(context, Situation.REMOVED)
-                        .wait(
-                            "the cluster was recovered without this member, and includes all"
-                                + " of its data",
-                            WaitingState.QUORUM.of(
-                                "a quorum to confirm the removal; until then the data stays where it is")));
+        .map(r ->
+            r.isBehind(context.data())
+                ? refuse(context, "the nodes that recovered it without this one", WRITES_BEYOND)
+                : new DecisionBuilder(context, Situation.REMOVED)
+                    .wait(
+                        "the cluster was recovered without this member, and includes all"
+                            + " of its data",
+                        WaitingState.QUORUM.of(
+                            "a quorum to confirm the removal; until then the data stays where it is")));
   }
 
   private static Optional<Decision> contradiction(RuleContext context, NodeInfo peer) {
@@ -152,15 +151,14 @@ public final class DivergedClusters {
         .filter(NodeInfo::etcdRunning)
         .filter(p -> cluster.member(p.data().memberId()).isEmpty())
         .filter(p -> !p.data().members().isEmpty() && !lists(p.data(), ownId(context)))
-        .map(
-            p ->
-                "node "
-                    + p.name()
-                    + " at "
-                    + p.gossip()
-                    + " runs a diverged copy of cluster "
-                    + HexId.format(cluster.clusterId())
-                    + "; decide which one is right, stop the other and move its data away")
+        .map(p ->
+            "node "
+                + p.name()
+                + " at "
+                + p.gossip()
+                + " runs a diverged copy of cluster "
+                + HexId.format(cluster.clusterId())
+                + "; decide which one is right, stop the other and move its data away")
         .toList();
   }
 

@@ -64,20 +64,18 @@ public final class ForeignData {
             && missing > 0
             && context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos();
     return evidence(context, member, members)
-        .map(
-            why ->
-                early
-                    ? new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
-                        .wait(
-                            "this member was at "
-                                + String.join(",", member.peerUrls())
-                                + ", and "
-                                + why.why(),
-                            WaitingState.MORE_NODES.of(
-                                HumanText.count(
-                                        missing, "more node, to learn", "more nodes, to learn")
-                                    + " where the members are now"))
-                    : refuse(context, member, why));
+        .map(why ->
+            early
+                ? new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+                    .wait(
+                        "this member was at "
+                            + String.join(",", member.peerUrls())
+                            + ", and "
+                            + why.why(),
+                        WaitingState.MORE_NODES.of(
+                            HumanText.count(missing, "more node, to learn", "more nodes, to learn")
+                                + " where the members are now"))
+                : refuse(context, member, why));
   }
 
   /** Why the member may not belong to this node. Empty when nothing shows that. */
@@ -94,11 +92,10 @@ public final class ForeignData {
         .filter(p -> p.clusterToken().equals(context.spec().clusterToken()))
         .filter(p -> member.isAt(p.peerUrl()) && !isSuccessor(context, member, p))
         .findFirst()
-        .map(
-            p ->
-                new Reason(
-                    "node " + p.name() + " is at that peer URL",
-                    isMisplaced(member, p.data()) ? misplaced(member) : copied(member)));
+        .map(p ->
+            new Reason(
+                "node " + p.name() + " is at that peer URL",
+                isMisplaced(member, p.data()) ? misplaced(member) : copied(member)));
   }
 
   /** In doubt it is a copy: nobody may put one in the place of the original. */
@@ -112,25 +109,22 @@ public final class ForeignData {
         .cluster()
         .map(ClusterReading::endpoint)
         .filter(e -> member.clientUrls().contains(e) && !e.equals(context.self().clientUrl()))
-        .filter(
-            e ->
-                context.present().stream()
-                    .noneMatch(p -> p.clientUrl().equals(e) && isSuccessor(context, member, p)))
+        .filter(e ->
+            context.present().stream()
+                .noneMatch(p -> p.clientUrl().equals(e) && isSuccessor(context, member, p)))
         .map(e -> new Reason("the etcd of that member answers at " + e, copied(member)));
   }
 
   private static Optional<Reason> listed(RuleContext context, Member member, List<Member> members) {
     return AddressChange.occupant(context, members)
         .filter(m -> !hasName(context, member))
-        .or(
-            () ->
-                AddressChange.occupant(context, members)
-                    .filter(m -> !isElsewhere(context, m) && !isLost(context)))
-        .map(
-            m ->
-                new Reason(
-                    context.self().peerUrl() + " is the peer URL of member " + label(m),
-                    misplaced(member)));
+        .or(() ->
+            AddressChange.occupant(context, members)
+                .filter(m -> !isElsewhere(context, m) && !isLost(context)))
+        .map(m ->
+            new Reason(
+                context.self().peerUrl() + " is the peer URL of member " + label(m),
+                misplaced(member)));
   }
 
   /** Whether all nodes of the cluster are here, so that data that none of them has is lost. */
@@ -143,12 +137,11 @@ public final class ForeignData {
   /** An etcd that has found no quorum since its start does not show its data, only its name. */
   private static boolean isElsewhere(RuleContext context, Member member) {
     return context.present().stream()
-        .anyMatch(
-            p ->
-                p.data().isOf(context.data().clusterId(), member.id())
-                    || (p.etcdRunning()
-                        && p.data().state() == DataDescriptor.State.UNKNOWN
-                        && p.name().equals(member.name())));
+        .anyMatch(p ->
+            p.data().isOf(context.data().clusterId(), member.id())
+                || (p.etcdRunning()
+                    && p.data().state() == DataDescriptor.State.UNKNOWN
+                    && p.name().equals(member.name())));
   }
 
   /** Whether another node has got the address that the member had before. */
@@ -188,18 +181,16 @@ public final class ForeignData {
     return named.stream()
         .filter(a -> named.contains(own) && !a.host().equals(own.host()))
         .filter(a -> member.peerUrls().stream().anyMatch(url -> isAt(url, a.host())))
-        .filter(
-            a ->
-                context.present().stream()
-                    .noneMatch(p -> p.gossip().equals(a) && isSuccessor(context, member, p)))
+        .filter(a ->
+            context.present().stream()
+                .noneMatch(p -> p.gossip().equals(a) && isSuccessor(context, member, p)))
         .findFirst()
-        .map(
-            a ->
-                new Reason(
-                    "discovery lists a node at " + a + ", and this one at " + own,
-                    "start that node, where the member belongs; if this machine"
-                        + " has replaced it, make discovery stop listing "
-                        + a.host()));
+        .map(a ->
+            new Reason(
+                "discovery lists a node at " + a + ", and this one at " + own,
+                "start that node, where the member belongs; if this machine"
+                    + " has replaced it, make discovery stop listing "
+                    + a.host()));
   }
 
   private static boolean isAt(String url, String host) {

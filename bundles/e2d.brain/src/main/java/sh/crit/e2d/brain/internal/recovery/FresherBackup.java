@@ -56,10 +56,9 @@ final class FresherBackup {
                   + context.seen().backup().problem()));
     }
     return KnownBackups.withUnreadStore(context)
-        .map(
-            p ->
-                WaitingState.OTHER_NODE.of(
-                    p.name() + KnownBackups.announcement(p) + ", as one may be more recent"))
+        .map(p ->
+            WaitingState.OTHER_NODE.of(
+                p.name() + KnownBackups.announcement(p) + ", as one may be more recent"))
         .findFirst();
   }
 

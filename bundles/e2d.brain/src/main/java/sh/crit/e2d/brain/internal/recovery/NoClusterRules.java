@@ -147,10 +147,9 @@ public final class NoClusterRules {
       return Optional.empty();
     }
     return gapInList(context)
-        .map(
-            what ->
-                new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
-                    .wait("the cluster may still run on another machine", what));
+        .map(what ->
+            new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
+                .wait("the cluster may still run on another machine", what));
   }
 
   private static Optional<Awaited> gapInList(RuleContext context) {
@@ -260,13 +259,12 @@ public final class NoClusterRules {
     if (context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos()) {
       context.goneMachines().unheard().stream()
           .filter(m -> m.state() == CloudMachine.State.TERMINATING)
-          .forEach(
-              m ->
-                  found.add(
-                      WaitingState.MOMENT.of(
-                          "machine "
-                              + m.id()
-                              + ", which may be storing its last writes, to be terminated")));
+          .forEach(m ->
+              found.add(
+                  WaitingState.MOMENT.of(
+                      "machine "
+                          + m.id()
+                          + ", which may be storing its last writes, to be terminated")));
     }
     return found;
   }
@@ -296,11 +294,10 @@ public final class NoClusterRules {
     List<HostPort> named = context.seen().peers().discovered().value().orElse(List.of());
     return context.present().stream()
         .filter(p -> isName(p.gossip().host()) && !named.contains(p.gossip()))
-        .map(
-            p ->
-                ("; if it is %s, which gossip knows as %s, make %s resolve"
-                        + " to that address here, in DNS or /etc/hosts")
-                    .formatted(p.name(), p.gossip(), p.gossip().host()))
+        .map(p ->
+            ("; if it is %s, which gossip knows as %s, make %s resolve"
+                    + " to that address here, in DNS or /etc/hosts")
+                .formatted(p.name(), p.gossip(), p.gossip().host()))
         .collect(Collectors.joining());
   }
 

@@ -234,21 +234,18 @@ public record QuorumLossDetector(
   /** If two copies of one member exist, either may be the one that voted last. */
   private static Stream<String> duplicates(List<Survivor> survivors) {
     return survivors.stream()
-        .filter(
-            s ->
-                survivors.stream()
-                    .anyMatch(
-                        other ->
-                            other.data().memberId() == s.data().memberId()
-                                && !other.peerUrl().equals(s.peerUrl())))
-        .map(
-            s ->
-                s.name()
-                    + " at "
-                    + s.peerUrl()
-                    + ", but another node also has the data of member "
-                    + HexId.format(s.data().memberId())
-                    + ": one of the copies to be moved away");
+        .filter(s ->
+            survivors.stream()
+                .anyMatch(other ->
+                    other.data().memberId() == s.data().memberId()
+                        && !other.peerUrl().equals(s.peerUrl())))
+        .map(s ->
+            s.name()
+                + " at "
+                + s.peerUrl()
+                + ", but another node also has the data of member "
+                + HexId.format(s.data().memberId())
+                + ": one of the copies to be moved away");
   }
 
   /** Uses the list in the freshest copy that names members at all. */

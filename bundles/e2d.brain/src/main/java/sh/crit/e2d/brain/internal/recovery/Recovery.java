@@ -259,10 +259,9 @@ public final class Recovery {
     List<Awaited> unread = QuorumLossDetector.unread(context);
     return context.memory().quorumLoss().sinceNanos().stream()
         .filter(since -> !unread.isEmpty() && !isOverdue(context, since))
-        .mapToObj(
-            since ->
-                new DecisionBuilder(context, Situation.MAJORITY_LOST)
-                    .wait(NodeStatus.WAITING, "the nodes compare their data", unread))
+        .mapToObj(since ->
+            new DecisionBuilder(context, Situation.MAJORITY_LOST)
+                .wait(NodeStatus.WAITING, "the nodes compare their data", unread))
         .findFirst();
   }
 
@@ -345,10 +344,9 @@ public final class Recovery {
     List<Awaited> running =
         loss.survivors().stream()
             .filter(QuorumLossDetector.Survivor::running)
-            .map(
-                s ->
-                    WaitingState.OTHER_NODE.of(
-                        "etcd on " + s.name() + " to stop, so that its log can be read"))
+            .map(s ->
+                WaitingState.OTHER_NODE.of(
+                    "etcd on " + s.name() + " to stop, so that its log can be read"))
             .toList();
     if (!running.isEmpty()) {
       return builder.wait(NodeStatus.WAITING, reason, running);
@@ -362,12 +360,11 @@ public final class Recovery {
       RuleContext context, QuorumLossDetector loss, DecisionBuilder builder, String reason) {
     return fresherBackup(context, loss)
         .filter(b -> context.data().isIntact() && !FresherBackup.isVerified(context, b))
-        .map(
-            b ->
-                builder.step(
-                    NodeStatus.RESTORING,
-                    reason + ", and backup " + b.id() + " may be more recent",
-                    new Step.Prove(b)));
+        .map(b ->
+            builder.step(
+                NodeStatus.RESTORING,
+                reason + ", and backup " + b.id() + " may be more recent",
+                new Step.Prove(b)));
   }
 
   private static Decision promised(

@@ -55,10 +55,9 @@ public final class Successors {
     long own = context.data().clusterId();
     return rivals(context)
         .findFirst()
-        .map(
-            other ->
-                DivergedClusters.refuseOther(
-                    context, own, other.clusterId(), later(context.data(), other)));
+        .map(other ->
+            DivergedClusters.refuseOther(
+                context, own, other.clusterId(), later(context.data(), other)));
   }
 
   /**
@@ -150,14 +149,9 @@ public final class Successors {
     return sameToken(context)
         .filter(p -> p.status() == NodeStatus.RESTORING && !p.data().isIntact())
         .filter(p -> isFounderWithout(p, context.self().peerUrl()))
-        .map(
-            p ->
-                WaitingState.OTHER_NODE.of(
-                    "node "
-                        + p.name()
-                        + " at "
-                        + p.gossip()
-                        + ", which restores a backup, to finish"))
+        .map(p ->
+            WaitingState.OTHER_NODE.of(
+                "node " + p.name() + " at " + p.gossip() + ", which restores a backup, to finish"))
         .toList();
   }
 
@@ -174,11 +168,10 @@ public final class Successors {
     List<Awaited> waits = new ArrayList<>();
     if (discovery.value().isEmpty()) {
       limit(context, trace == RestoreTrace.NONE ? FOR_DISCOVERY : context.spec().healthTimeout())
-          .ifPresent(
-              limit ->
-                  waits.add(
-                      WaitingState.MOMENT.of(
-                          "discovery to answer" + limit + ": " + discovery.problem())));
+          .ifPresent(limit ->
+              waits.add(
+                  WaitingState.MOMENT.of(
+                      "discovery to answer" + limit + ": " + discovery.problem())));
     } else if (!canRunCluster(context, unheard)) {
       return List.of();
     } else if (trace == RestoreTrace.NONE) {
@@ -193,14 +186,13 @@ public final class Successors {
     // A store that fails may be starting, because it has lost its power too.
     limit(context, FOR_STORE)
         .filter(any -> store.value().isEmpty())
-        .ifPresent(
-            limit ->
-                waits.add(
-                    WaitingState.MOMENT.of(
-                        "the backup store to say whether the cluster was restored"
-                            + limit
-                            + ": "
-                            + store.problem())));
+        .ifPresent(limit ->
+            waits.add(
+                WaitingState.MOMENT.of(
+                    "the backup store to say whether the cluster was restored"
+                        + limit
+                        + ": "
+                        + store.problem())));
     return waits;
   }
 
@@ -256,11 +248,10 @@ public final class Successors {
     return address.equals(context.self().gossip())
         || context.present().stream()
             .filter(p -> p.gossip().equals(address))
-            .anyMatch(
-                p ->
-                    !p.etcdRunning()
-                        || p.data().isIntact()
-                        || context.data().members().stream().anyMatch(m -> m.isAt(p.peerUrl())));
+            .anyMatch(p ->
+                !p.etcdRunning()
+                    || p.data().isIntact()
+                    || context.data().members().stream().anyMatch(m -> m.isAt(p.peerUrl())));
   }
 
   private static Stream<NodeInfo> sameToken(RuleContext context) {

@@ -84,10 +84,9 @@ public final class VotersGone {
     return (context.hasHeld(Condition.ORPHANED, CERTAIN) || hasJustMadeWay(context))
             && context.hasStore()
         ? step(context)
-            .map(
-                step ->
-                    new DecisionBuilder(context, Situation.VOTERS_GONE)
-                        .step(NodeStatus.WAITING, "the machines of all voters are gone", step))
+            .map(step ->
+                new DecisionBuilder(context, Situation.VOTERS_GONE)
+                    .step(NodeStatus.WAITING, "the machines of all voters are gone", step))
         : Optional.empty();
   }
 
@@ -109,11 +108,10 @@ public final class VotersGone {
         && context.withoutQuorumNanos() > CERTAIN.toNanos()
         && context.clusterPeers().stream()
             .map(NodeInfo::data)
-            .filter(
-                data ->
-                    data.members().stream()
-                            .anyMatch(m -> m.isAt(context.self().peerUrl()) && !m.started())
-                        || context.memory().joining().isPresent())
+            .filter(data ->
+                data.members().stream()
+                        .anyMatch(m -> m.isAt(context.self().peerUrl()) && !m.started())
+                    || context.memory().joining().isPresent())
             .anyMatch(data -> isMajorityGone(context, data));
   }
 

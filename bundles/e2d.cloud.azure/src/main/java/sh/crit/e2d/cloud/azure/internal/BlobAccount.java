@@ -152,9 +152,8 @@ record BlobAccount(String name, String endpoint, String key, String signature) {
       text.append(request.headers().firstValue(header).orElse("")).append('\n');
     }
     new TreeMap<>(request.headers().map())
-        .forEach(
-            (header, values) ->
-                text.append(header.startsWith("x-ms-") ? header + ":" + values.get(0) + "\n" : ""));
+        .forEach((header, values) ->
+            text.append(header.startsWith("x-ms-") ? header + ":" + values.get(0) + "\n" : ""));
     text.append('/').append(name).append(request.uri().getRawPath());
     new TreeMap<>(query)
         .forEach((each, value) -> text.append('\n').append(each).append(':').append(value));

@@ -55,9 +55,8 @@ record BlobDiagnostics(BlobContainer container, InstantSource clock) implements 
       }
     }
     firstReplacement(container.sample("", "versions"))
-        .ifPresent(
-            time ->
-                found.add(new Billing(Duration.between(time, clock.instant()), "old versions")));
+        .ifPresent(time ->
+            found.add(new Billing(Duration.between(time, clock.instant()), "old versions")));
     return found.stream().max(Comparator.comparing(Billing::time));
   }
 

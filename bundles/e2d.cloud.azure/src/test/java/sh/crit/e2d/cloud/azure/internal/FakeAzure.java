@@ -249,10 +249,9 @@ final class FakeAzure implements AutoCloseable {
     List<Map<String, Object>> all =
         resources.values().stream()
             .filter(each -> each.get("id").toString().matches(members))
-            .filter(
-                each ->
-                    filter.isEmpty()
-                        || each.toString().contains("{id=" + filter.split("'", -1)[3] + "}"))
+            .filter(each ->
+                filter.isEmpty()
+                    || each.toString().contains("{id=" + filter.split("'", -1)[3] + "}"))
             .map(each -> shown(each, state))
             .toList();
     boolean interfacesOfSet = path.endsWith("/networkInterfaces") && !path.endsWith(NICS);
@@ -309,10 +308,10 @@ final class FakeAzure implements AutoCloseable {
   private String entry(String key, Blob blob, String type, boolean deleted) {
     String days = "<RemainingRetentionDays>" + (softDeleteDays - 1) + "</RemainingRetentionDays>";
     return """
-        <Blob><Name>%s</Name><Properties><Last-Modified>%s</Last-Modified><Etag>%s</Etag>
-        <ResourceType>%s</ResourceType><Content-Length>%d</Content-Length><AccessTier>%s</AccessTier>
-        <AccessTierInferred>%b</AccessTierInferred>%s</Properties></Blob>
-        """
+    <Blob><Name>%s</Name><Properties><Last-Modified>%s</Last-Modified><Etag>%s</Etag>
+    <ResourceType>%s</ResourceType><Content-Length>%d</Content-Length><AccessTier>%s</AccessTier>
+    <AccessTierInferred>%b</AccessTierInferred>%s</Properties></Blob>
+    """
         .formatted(
             key,
             blob.modified,

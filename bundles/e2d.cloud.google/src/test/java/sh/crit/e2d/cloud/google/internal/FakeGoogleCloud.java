@@ -177,17 +177,15 @@ final class FakeGoogleCloud implements AutoCloseable {
       String base = "https://www.googleapis.com" + PROJECT + "zones/%s/instances/%s";
       List<?> members =
           group.stream()
-              .map(
-                  name ->
-                      Map.of("instance", base.formatted(name.startsWith("b-") ? "b" : "a", name)))
+              .map(name ->
+                  Map.of("instance", base.formatted(name.startsWith("b-") ? "b" : "a", name)))
               .toList();
       return page(request, "compute#instanceGroupsListInstances", members, 50, some -> some);
     }
     return instances.stream()
-        .filter(
-            each ->
-                path.equals("zones/a/instances/" + each.get("name"))
-                    || path.equals("zones/a/instances/" + each.get("id")))
+        .filter(each ->
+            path.equals("zones/a/instances/" + each.get("name"))
+                || path.equals("zones/a/instances/" + each.get("id")))
         .findFirst()
         .map(each -> Told.of(200, each))
         .orElse(error(404, "notFound"));

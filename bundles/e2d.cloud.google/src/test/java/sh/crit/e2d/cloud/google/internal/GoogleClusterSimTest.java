@@ -35,11 +35,10 @@ class GoogleClusterSimTest {
     for (int minute = 0; minute < 3; minute++) {
       cloud.api.asked.clear();
       cluster.pass(60);
-      limits.forEach(
-          (kind, limit) -> {
-            long count = cloud.count(kind);
-            assertTrue(count > 0 && count < limit / 3, count + " requests for " + kind);
-          });
+      limits.forEach((kind, limit) -> {
+        long count = cloud.count(kind);
+        assertTrue(count > 0 && count < limit / 3, count + " requests for " + kind);
+      });
     }
     assertFalse(cluster.runs());
   }

@@ -125,15 +125,14 @@ public final class StatefulSets implements Orchestrator, WarningSource {
   private static PodSet describe(StatefulSet set, List<Pod> pods) {
     List<PodSet.Pod> described =
         pods.stream()
-            .map(
-                pod ->
-                    new PodSet.Pod(
-                        pod.metadata().name(),
-                        pod.metadata().uid(),
-                        isOutdated(pod.metadata(), set),
-                        pod.status().isRunning(),
-                        pod.status().isReady(),
-                        pod.metadata().deletionTimestamp() != null))
+            .map(pod ->
+                new PodSet.Pod(
+                    pod.metadata().name(),
+                    pod.metadata().uid(),
+                    isOutdated(pod.metadata(), set),
+                    pod.status().isRunning(),
+                    pod.status().isReady(),
+                    pod.metadata().deletionTimestamp() != null))
             .toList();
     return new PodSet(set.metadata().name(), set.spec().replicas(), described);
   }

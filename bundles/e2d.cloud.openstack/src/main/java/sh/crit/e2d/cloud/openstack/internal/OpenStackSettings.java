@@ -32,14 +32,13 @@ final class OpenStackSettings {
   private final Map<String, String> values = new HashMap<>();
 
   OpenStackSettings(Map<String, String> environment) throws E2dException {
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith("OS_")) {
-            // Secrets made from files end in a line break. Spaces may belong to a password.
-            boolean secret = name.endsWith("_PASSWORD") || name.endsWith("_SECRET");
-            put(name.substring(3), secret ? value.replaceFirst("[\r\n]+\\z", "") : value.strip());
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (name.startsWith("OS_")) {
+        // Secrets made from files end in a line break. Spaces may belong to a password.
+        boolean secret = name.endsWith("_PASSWORD") || name.endsWith("_SECRET");
+        put(name.substring(3), secret ? value.replaceFirst("[\r\n]+\\z", "") : value.strip());
+      }
+    });
     Optional<String> cloud = get("cloud");
     if (cloud.isPresent()) {
       Optional<Path> clouds = find("clouds", get("client_config_file"), environment);
@@ -82,14 +81,13 @@ final class OpenStackSettings {
     String home = environment.getOrDefault("HOME", "") + "/.config";
     return given
         .map(Path::of)
-        .or(
-            () ->
-                Stream.of(environment.getOrDefault("XDG_CONFIG_HOME", home), "/etc")
-                    .map(directory -> directory + "/openstack/" + name)
-                    .flatMap(base -> Stream.of(base + ".yaml", base + ".yml", base + ".json"))
-                    .map(Path::of)
-                    .filter(Files::exists)
-                    .findFirst());
+        .or(() ->
+            Stream.of(environment.getOrDefault("XDG_CONFIG_HOME", home), "/etc")
+                .map(directory -> directory + "/openstack/" + name)
+                .flatMap(base -> Stream.of(base + ".yaml", base + ".yml", base + ".json"))
+                .map(Path::of)
+                .filter(Files::exists)
+                .findFirst());
   }
 
   /** Returns whether the file has the cloud. The parser's messages would quote passwords. */

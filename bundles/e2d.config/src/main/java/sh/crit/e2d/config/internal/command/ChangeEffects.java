@@ -72,13 +72,11 @@ record ChangeEffects(
   /** The ways in which more data can be lost, now or after the next restart. */
   List<String> risks() {
     return before.stream()
-        .flatMap(
-            old ->
-                Stream.of(
-                    DataRisks.between(
-                        old.inForce().configuration(), after.inForce().configuration()),
-                    DataRisks.between(
-                        old.atRestart().configuration(), after.atRestart().configuration())))
+        .flatMap(old ->
+            Stream.of(
+                DataRisks.between(old.inForce().configuration(), after.inForce().configuration()),
+                DataRisks.between(
+                    old.atRestart().configuration(), after.atRestart().configuration())))
         .flatMap(List::stream)
         .distinct()
         .toList();
@@ -96,10 +94,9 @@ record ChangeEffects(
             .map(old -> old.inForce().configuration().dataDir())
             .filter(old -> SettingChange.keys(named).contains(Keys.DATA_DIR) && !old.equals(next))
             .filter(old -> Files.exists(new NodeFiles(old).database()))
-            .map(
-                old ->
-                    "after it is stopped, the node waits until you have moved its data from %s to %s"
-                        .formatted(old, next));
+            .map(old ->
+                "after it is stopped, the node waits until you have moved its data from %s to %s"
+                    .formatted(old, next));
     return Stream.concat(kept, leftBehind).toList();
   }
 

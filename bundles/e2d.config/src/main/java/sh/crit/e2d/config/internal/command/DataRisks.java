@@ -80,11 +80,10 @@ record DataRisks(Configuration before, Configuration after) {
       return Optional.empty();
     }
     return when(!after.get(Keys.SNAPSHOT_ENCRYPTION), "New backups are not encrypted.")
-        .or(
-            () ->
-                when(
-                    !before.get(Keys.CA_KEY).equals(after.get(Keys.CA_KEY)),
-                    "The existing backups can be restored only with the previous CA key, so keep that key."));
+        .or(() ->
+            when(
+                !before.get(Keys.CA_KEY).equals(after.get(Keys.CA_KEY)),
+                "The existing backups can be restored only with the previous CA key, so keep that key."));
   }
 
   private Optional<String> bundles() {

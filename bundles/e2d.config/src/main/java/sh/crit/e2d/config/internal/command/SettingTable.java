@@ -86,12 +86,8 @@ record SettingTable(Settings.State state, PluginSettings plugins) {
     Optional<String> value =
         of.valueIn(loaded.configuration())
             .map(Object::toString)
-            .or(
-                () ->
-                    plugins
-                        .find(of.entry())
-                        .filter(any -> ofPlugin)
-                        .flatMap(PluginSetting::fallback))
+            .or(() ->
+                plugins.find(of.entry()).filter(any -> ofPlugin).flatMap(PluginSetting::fallback))
             .filter(text -> !text.isEmpty())
             .map(text -> plugins.isSecret(of) ? Setting.NOT_SHOWN : text);
     ValueOrigin origin =

@@ -103,13 +103,12 @@ public final class DocumentEditor {
     return after.understood()
         && mistakes(before).containsAll(mistakes(after))
         && Keys.all().stream()
-            .allMatch(
-                key ->
-                    after
-                        .draft()
-                        .value(key)
-                        .map(GivenValue::content)
-                        .equals(wanted.value(key).map(GivenValue::content)));
+            .allMatch(key ->
+                after
+                    .draft()
+                    .value(key)
+                    .map(GivenValue::content)
+                    .equals(wanted.value(key).map(GivenValue::content)));
   }
 
   /** Without their lines, which an edit moves. */

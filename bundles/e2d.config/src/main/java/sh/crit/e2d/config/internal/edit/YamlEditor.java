@@ -80,12 +80,11 @@ final class YamlEditor {
         exact(sections).filter(place -> !(place.value() instanceof MappingNode));
     // Entries of the form name=value are written anew as a mapping.
     other.ifPresent(place -> clear(sections));
-    wanted.forEach(
-        (name, value) -> {
-          if (other.isPresent() || !value.equals(before.get(name))) {
-            set(path(name), value);
-          }
-        });
+    wanted.forEach((name, value) -> {
+      if (other.isPresent() || !value.equals(before.get(name))) {
+        set(path(name), value);
+      }
+    });
     before.keySet().stream().filter(n -> !wanted.containsKey(n)).forEach(n -> remove(path(n)));
   }
 
@@ -210,10 +209,9 @@ final class YamlEditor {
     exact(path).ifPresent(place -> edit(yaml.remove(place.parent(), place.pair())));
     for (int depth = path.size() - 1; depth > 0; depth--) {
       exact(path.subList(0, depth))
-          .filter(
-              p ->
-                  p.value().getTag().equals(Tag.NULL)
-                      || (p.value() instanceof MappingNode m && m.getValue().isEmpty()))
+          .filter(p ->
+              p.value().getTag().equals(Tag.NULL)
+                  || (p.value() instanceof MappingNode m && m.getValue().isEmpty()))
           .ifPresent(place -> edit(yaml.remove(place.parent(), place.pair())));
     }
   }

@@ -58,9 +58,8 @@ final class EtcdManifest {
   private static String expand(Object text, Map<String, String> environment) {
     return VARIABLE
         .matcher(String.valueOf(text))
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(environment.getOrDefault(found.group(1), found.group())));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(environment.getOrDefault(found.group(1), found.group())));
   }
 
   /** A configuration file replaces all other settings. The chart's pod may not have it mounted. */

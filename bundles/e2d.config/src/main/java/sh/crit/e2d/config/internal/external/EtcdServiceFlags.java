@@ -35,9 +35,8 @@ final class EtcdServiceFlags {
   static Map<String, String> resolved(Map<String, String> given, Path directory) {
     Map<String, String> flags = new HashMap<>(given);
     flags.putIfAbsent(ExternalEtcd.DATA_DIR, flags.getOrDefault("name", "default") + ".etcd");
-    flags.replaceAll(
-        (name, value) ->
-            name.matches(".*-(dir|file)") ? directory.resolve(value).toString() : value);
+    flags.replaceAll((name, value) ->
+        name.matches(".*-(dir|file)") ? directory.resolve(value).toString() : value);
     return flags;
   }
 
@@ -68,15 +67,14 @@ final class EtcdServiceFlags {
   /** Returns the settings in the environment and on the command line. */
   static Map<String, String> given(Map<String, String> environment, List<String> command) {
     Map<String, String> flags = new HashMap<>();
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith(PREFIX)) {
-            put(
-                flags,
-                name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-'),
-                value);
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (name.startsWith(PREFIX)) {
+        put(
+            flags,
+            name.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-'),
+            value);
+      }
+    });
     ExternalEtcd.parseFlags(command).forEach((name, value) -> put(flags, name, value));
     return flags;
   }
@@ -91,12 +89,11 @@ final class EtcdServiceFlags {
   private static Map<String, String> configured(Map<?, ?> document) {
     Map<String, String> flags = new HashMap<>();
     document.forEach((name, value) -> put(flags, String.valueOf(name), value));
-    SECTIONS.forEach(
-        (section, prefix) -> {
-          if (document.get(section) instanceof Map<?, ?> tls) {
-            tls.forEach((name, value) -> put(flags, prefix + name, value));
-          }
-        });
+    SECTIONS.forEach((section, prefix) -> {
+      if (document.get(section) instanceof Map<?, ?> tls) {
+        tls.forEach((name, value) -> put(flags, prefix + name, value));
+      }
+    });
     return flags;
   }
 

@@ -77,13 +77,12 @@ public final class AddressCheck {
     Set<String> known = hosts.resolveSoon(names).keySet();
     names.stream()
         .filter(name -> !known.contains(name))
-        .forEach(
-            host ->
-                problems.warn(
-                    origin,
-                    host
-                        + " does not resolve, so this node would wait for it; write its address, or add"
-                        + " the name to DNS or /etc/hosts"));
+        .forEach(host ->
+            problems.warn(
+                origin,
+                host
+                    + " does not resolve, so this node would wait for it; write its address, or add"
+                    + " the name to DNS or /etc/hosts"));
   }
 
   /**
@@ -134,16 +133,13 @@ public final class AddressCheck {
   /** Describes the process that holds an address, and the remedy. */
   private static String holder(InetSocketAddress address) {
     return ProcessHandle.allProcesses()
-        .flatMap(
-            process ->
-                dataDir(process)
-                    .filter(any -> ListeningSockets.heldOnlyBy(List.of(process), address)))
+        .flatMap(process ->
+            dataDir(process).filter(any -> ListeningSockets.heldOnlyBy(List.of(process), address)))
         .findFirst()
-        .map(
-            dir ->
-                "another process, the etcd of "
-                    + MessageText.printable(dir)
-                    + "; if dataDir has changed, set it back, or else stop that process or choose another port")
+        .map(dir ->
+            "another process, the etcd of "
+                + MessageText.printable(dir)
+                + "; if dataDir has changed, set it back, or else stop that process or choose another port")
         .orElse("another process; stop that process, or choose another port");
   }
 

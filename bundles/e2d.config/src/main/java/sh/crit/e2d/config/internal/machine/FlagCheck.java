@@ -62,10 +62,9 @@ public final class FlagCheck {
       refusal.ifPresent(why -> complaints.add(binary + " refuses a flag: " + why));
     }
     if (complaints.size() < candidates.size()) {
-      complaints.forEach(
-          each ->
-              problems.warn(
-                  origin, each + "; remove it if the cluster or its backup has that version"));
+      complaints.forEach(each ->
+          problems.warn(
+              origin, each + "; remove it if the cluster or its backup has that version"));
     } else if (!complaints.isEmpty()) {
       problems.error(
           origin, complaints.get(DefaultEtcd.indexIn(candidates)) + "; correct or remove it");

@@ -125,10 +125,8 @@ public record MachineChecks(
     boolean unchanged =
         occasion
             .before()
-            .filter(
-                old ->
-                    old.get(Keys.SNAPSHOT_FILE)
-                        .equals(loaded.configuration().get(Keys.SNAPSHOT_FILE)))
+            .filter(old ->
+                old.get(Keys.SNAPSHOT_FILE).equals(loaded.configuration().get(Keys.SNAPSHOT_FILE)))
             .isPresent();
     if ((set && !unchanged) || !(occasion instanceof Occasion.Change)) {
       new BackupFolderCheck(problems)

@@ -28,26 +28,24 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     Stream.of(files.home(), files.applianceLock(), files.member(), files.database())
         .filter(file -> Files.exists(file) && !Files.isWritable(file))
         .findFirst()
-        .ifPresent(
-            file ->
-                problems.add(
-                    refused,
-                    origin,
-                    "%s is not writable for this user; run chown -R %s %s"
-                        .formatted(file, System.getProperty("user.name"), files.dataDir())));
+        .ifPresent(file ->
+            problems.add(
+                refused,
+                origin,
+                "%s is not writable for this user; run chown -R %s %s"
+                    .formatted(file, System.getProperty("user.name"), files.dataDir())));
     for (Key<Optional<Path>> key :
         List.of(Keys.SERVER_CERT, Keys.SERVER_KEY, Keys.PEER_CERT, Keys.PEER_KEY)) {
       loaded
           .configuration()
           .get(key)
           .filter(NodeFilesCheck::cannotBeCreated)
-          .ifPresent(
-              file ->
-                  problems.add(
-                      refused,
-                      loaded.origin(key),
-                      file
-                          + " does not exist, and this user cannot create it; write a path in a writable directory"));
+          .ifPresent(file ->
+              problems.add(
+                  refused,
+                  loaded.origin(key),
+                  file
+                      + " does not exist, and this user cannot create it; write a path in a writable directory"));
     }
     if (loaded.configuration().get(Keys.PEER_CERT).isEmpty() && usedPeerTls(files)) {
       problems.add(

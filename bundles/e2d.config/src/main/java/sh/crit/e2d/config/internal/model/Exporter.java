@@ -51,21 +51,19 @@ public final class Exporter {
     Draft draft = new Draft();
     loaded.given().forEach(draft::set);
     Map<String, Path> files = new TreeMap<>();
-    FILES.forEach(
-        (key, name) -> {
-          Optional<Path> file =
-              inForce
-                  .get(key)
-                  .filter(
-                      path ->
-                          loaded.given().containsKey(key)
-                              || !path.startsWith(new NodeFiles(inForce.dataDir()).pki()));
-          draft.remove(key);
-          if (file.isPresent()) {
-            files.put(name, file.get());
-            draft.set(key, text(EffectiveConfiguration.FOLDER + "/" + name));
-          }
-        });
+    FILES.forEach((key, name) -> {
+      Optional<Path> file =
+          inForce
+              .get(key)
+              .filter(path ->
+                  loaded.given().containsKey(key)
+                      || !path.startsWith(new NodeFiles(inForce.dataDir()).pki()));
+      draft.remove(key);
+      if (file.isPresent()) {
+        files.put(name, file.get());
+        draft.set(key, text(EffectiveConfiguration.FOLDER + "/" + name));
+      }
+    });
     draft.set(Keys.DATA_DIR, text(inForce.dataDir()));
     inForce.get(Keys.ETCD_BINARY).ifPresent(path -> draft.set(Keys.ETCD_BINARY, text(path)));
     inForce

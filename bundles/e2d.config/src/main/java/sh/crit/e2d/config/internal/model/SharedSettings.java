@@ -45,11 +45,10 @@ public final class SharedSettings {
     told.put(
         Keys.SNAPSHOT_FILE.fullName(),
         store
-            .map(
-                url ->
-                    url.startsWith("file:")
-                        ? "directory"
-                        : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
+            .map(url ->
+                url.startsWith("file:")
+                    ? "directory"
+                    : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
             .orElse("none"));
     return told;
   }

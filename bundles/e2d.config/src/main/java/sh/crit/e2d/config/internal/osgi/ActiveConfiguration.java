@@ -326,12 +326,11 @@ final class ActiveConfiguration {
     Map<Boolean, List<ConfigurationProblem>> isOld =
         declared.get().problems(loaded).stream()
             .collect(
-                Collectors.partitioningBy(
-                    problem -> {
-                      String name =
-                          problem.origin().key().substring((Keys.PLUGIN_SETTINGS + ".").length());
-                      return Objects.equals(before.get(name), values.get(name));
-                    }));
+                Collectors.partitioningBy(problem -> {
+                  String name =
+                      problem.origin().key().substring((Keys.PLUGIN_SETTINGS + ".").length());
+                  return Objects.equals(before.get(name), values.get(name));
+                }));
     return result
         .with(isOld.get(false), isOld.get(true))
         .with(List.of(), declared.get().warnings(loaded));

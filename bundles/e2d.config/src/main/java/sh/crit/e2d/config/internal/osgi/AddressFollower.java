@@ -77,11 +77,10 @@ final class AddressFollower implements NodeAddress {
     certificatesChecked = false;
     // The change restarts the caller's component, which interrupts the caller's thread.
     FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              readdressing.to(host.get());
-              return null;
-            });
+        new FutureTask<>(() -> {
+          readdressing.to(host.get());
+          return null;
+        });
     DaemonThreads.start("e2d-address", task);
     change = task;
     awaitChange();

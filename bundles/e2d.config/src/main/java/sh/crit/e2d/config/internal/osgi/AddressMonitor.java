@@ -108,15 +108,14 @@ final class AddressMonitor {
       boolean away = nanos.getAsLong() - seenNanos > AWAY_NANOS;
       warning = Optional.of(gone());
       return now.entrySet().stream()
-          .anyMatch(
-              each -> {
-                boolean fresh = isNew(each.getKey(), before);
-                boolean here = each.getValue().device().equals(device);
-                return (here && fresh)
-                    || (away
-                        && each.getValue().lasting()
-                        && (fresh || (here && isNew(each.getKey(), Set.of()))));
-              });
+          .anyMatch(each -> {
+            boolean fresh = isNew(each.getKey(), before);
+            boolean here = each.getValue().device().equals(device);
+            return (here && fresh)
+                || (away
+                    && each.getValue().lasting()
+                    && (fresh || (here && isNew(each.getKey(), Set.of()))));
+          });
     } catch (SocketException e) {
       LOG.debug("cannot list the addresses of this machine", e);
       return false;

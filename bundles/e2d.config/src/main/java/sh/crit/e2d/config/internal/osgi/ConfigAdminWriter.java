@@ -106,13 +106,12 @@ final class ConfigAdminWriter {
       ofPlugins.getOrDefault(pid, Map.of()).keySet().stream()
           .filter(id -> !own.containsKey(id))
           .forEach(properties::remove);
-      own.forEach(
-          (id, value) -> {
-            // A plugin that has written a value itself may rely on its type.
-            if (!PropertyChanges.text(properties.get(id)).equals(PropertyChanges.text(value))) {
-              properties.put(id, value);
-            }
-          });
+      own.forEach((id, value) -> {
+        // A plugin that has written a value itself may rely on its type.
+        if (!PropertyChanges.text(properties.get(id)).equals(PropertyChanges.text(value))) {
+          properties.put(id, value);
+        }
+      });
       if (!properties.isEmpty()) {
         all.put(pid, properties);
       }

@@ -155,12 +155,11 @@ public final class ConfigurationPublisher
   private synchronized Optional<LoadResult.Loaded> inForce() {
     return active
         .inForce()
-        .flatMap(
-            now ->
-                active
-                    .applied()
-                    .filter(file -> file.configuration().dataDir().equals(now.dataDir()))
-                    .map(file -> file.with(now)));
+        .flatMap(now ->
+            active
+                .applied()
+                .filter(file -> file.configuration().dataDir().equals(now.dataDir()))
+                .map(file -> file.with(now)));
   }
 
   private void advertise(String host) throws IOException, InterruptedException {
@@ -252,14 +251,12 @@ public final class ConfigurationPublisher
     List<Notice> ofFile =
         watch
             .flatMap(ConfigFilePoller::problem)
-            .map(
-                problem ->
-                    List.of(WarningCode.CONFIG_FILE.of(Notices.gone(source.label(), problem))))
-            .orElseGet(
-                () ->
-                    Notice.concat(
-                        WarningCode.ADDRESS_CHANGED.all(address.warning()),
-                        WarningCode.CONFIG_FILE.all(active.notices())));
+            .map(problem ->
+                List.of(WarningCode.CONFIG_FILE.of(Notices.gone(source.label(), problem))))
+            .orElseGet(() ->
+                Notice.concat(
+                    WarningCode.ADDRESS_CHANGED.all(address.warning()),
+                    WarningCode.CONFIG_FILE.all(active.notices())));
     return Notice.concat(
         ofFile,
         WarningCode.CONFIG_UNSAVED.all(active.directNotices().toList()),

@@ -30,28 +30,24 @@ final class Differences {
    */
   List<String> warnings(Map<String, String> own, Map<String, String> answers, long nanos) {
     Map<String, List<String>> nodes = new TreeMap<>();
-    answers.forEach(
-        (node, text) ->
-            text.lines()
-                .map(line -> line.split("=", 2))
-                .filter(
-                    pair -> pair.length == 2 && !own.getOrDefault(pair[0], pair[1]).equals(pair[1]))
-                .forEach(
-                    pair -> nodes.computeIfAbsent(pair[0], any -> new ArrayList<>()).add(node)));
+    answers.forEach((node, text) ->
+        text.lines()
+            .map(line -> line.split("=", 2))
+            .filter(pair -> pair.length == 2 && !own.getOrDefault(pair[0], pair[1]).equals(pair[1]))
+            .forEach(pair -> nodes.computeIfAbsent(pair[0], any -> new ArrayList<>()).add(node)));
     sinceNanos.keySet().retainAll(nodes.keySet());
     List<String> lines = new ArrayList<>();
-    nodes.forEach(
-        (key, names) -> {
-          if (nanos - sinceNanos.computeIfAbsent(key, any -> nanos) >= ROLLING_CHANGE.toNanos()) {
-            lines.add(
-                key
-                    + " differs between this node and "
-                    + String.join(", ", names)
-                    + ", but must be the same on all nodes; compare e2d config get "
-                    + key
-                    + " on them, and correct it with e2d config set");
-          }
-        });
+    nodes.forEach((key, names) -> {
+      if (nanos - sinceNanos.computeIfAbsent(key, any -> nanos) >= ROLLING_CHANGE.toNanos()) {
+        lines.add(
+            key
+                + " differs between this node and "
+                + String.join(", ", names)
+                + ", but must be the same on all nodes; compare e2d config get "
+                + key
+                + " on them, and correct it with e2d config set");
+      }
+    });
     return lines;
   }
 }

@@ -40,9 +40,8 @@ record DirectChanges(List<SettingChange> all) {
 
   private static Optional<Object> written(SettingChange change, LoadResult.Loaded in) {
     return Optional.ofNullable(in.given().get(change.key()))
-        .map(
-            value ->
-                change.entry().isEmpty() ? value.content() : value.entries().get(change.entry()));
+        .map(value ->
+            change.entry().isEmpty() ? value.content() : value.entries().get(change.entry()));
   }
 
   /** Those that make a difference to the file. */

@@ -38,14 +38,13 @@ final class Notices {
   /** Valid changes that need a restart. */
   static List<String> waiting(LoadResult.Loaded loaded, List<LiveUpdate.Change> waiting) {
     return waiting.stream()
-        .map(
-            change ->
-                loaded.origin(change.key())
-                    + " changed from "
-                    + change.from()
-                    + " to "
-                    + change.to()
-                    + "; takes effect after bin/stop and bin/start")
+        .map(change ->
+            loaded.origin(change.key())
+                + " changed from "
+                + change.from()
+                + " to "
+                + change.to()
+                + "; takes effect after bin/stop and bin/start")
         .toList();
   }
 

@@ -74,12 +74,11 @@ public final class SettingsComparison implements WarningSource {
       }
     }
     Map<String, String> answers = new TreeMap<>();
-    replies.forEach(
-        (name, reply) -> {
-          if (reply.join().outcome() == Questions.Outcome.ANSWERED) {
-            answers.put(name, reply.join().text());
-          }
-        });
+    replies.forEach((name, reply) -> {
+      if (reply.join().outcome() == Questions.Outcome.ANSWERED) {
+        answers.put(name, reply.join().text());
+      }
+    });
     List<String> now = differences.warnings(own(), answers, System.nanoTime());
     now.stream().filter(line -> !warnings.contains(line)).forEach(line -> LOG.warn("{}", line));
     warnings = now;

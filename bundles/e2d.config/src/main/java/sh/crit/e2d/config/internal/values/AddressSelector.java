@@ -41,13 +41,12 @@ final class AddressSelector {
             .map(one -> staying(one, candidates))
             .map(one -> told(one, "on the route to the peers"));
     return routed
-        .or(
-            () ->
-                candidates.stream()
-                    .filter(each -> cloud && !isVirtual(each))
-                    .filter(each -> each.address().isSiteLocalAddress())
-                    .min(BEST)
-                    .map(one -> told(one, "of the private network")))
+        .or(() ->
+            candidates.stream()
+                .filter(each -> cloud && !isVirtual(each))
+                .filter(each -> each.address().isSiteLocalAddress())
+                .min(BEST)
+                .map(one -> told(one, "of the private network")))
         .or(() -> candidates.stream().min(BEST).map(AddressSelector::told));
   }
 
@@ -97,11 +96,10 @@ final class AddressSelector {
         candidates.stream().filter(each -> !each.isIpv6() && !each.isOnLoopback()).toList();
     return ipv4.stream()
         .min(Comparator.comparingInt(Candidate::index))
-        .flatMap(
-            first ->
-                ipv4.stream()
-                    .filter(each -> each.index() == first.index())
-                    .reduce((one, next) -> next));
+        .flatMap(first ->
+            ipv4.stream()
+                .filter(each -> each.index() == first.index())
+                .reduce((one, next) -> next));
   }
 
   private static AdvertisedAddress told(Candidate best) {

@@ -33,10 +33,9 @@ public final class AlertValues {
     try {
       return Optional.of(new URI(text))
           .filter(url -> url.getHost() != null && url.getPort() <= 65535)
-          .filter(
-              url ->
-                  "https".equalsIgnoreCase(url.getScheme())
-                      || "http".equalsIgnoreCase(url.getScheme()));
+          .filter(url ->
+              "https".equalsIgnoreCase(url.getScheme())
+                  || "http".equalsIgnoreCase(url.getScheme()));
     } catch (URISyntaxException e) {
       return Optional.empty();
     }
@@ -55,9 +54,8 @@ public final class AlertValues {
     return Stream.of(AlertFormat.values())
         .filter(format -> format.name().equalsIgnoreCase(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "is not an alert format; write json, slack or alertmanager"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "is not an alert format; write json, slack or alertmanager"));
   }
 }

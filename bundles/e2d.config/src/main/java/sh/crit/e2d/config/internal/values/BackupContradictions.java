@@ -138,12 +138,11 @@ final class BackupContradictions {
         .filter(key -> none && key.fullName().startsWith("snapshot.") && values.given(key))
         .filter(key -> !values.isOff(key))
         .findFirst()
-        .ifPresent(
-            key ->
-                values.warn(
-                    key,
-                    "has no effect: no backups are taken without snapshot.file; set it to the URL"
-                        + " of the backup"));
+        .ifPresent(key ->
+            values.warn(
+                key,
+                "has no effect: no backups are taken without snapshot.file; set it to the URL"
+                    + " of the backup"));
   }
 
   private void s3(Configuration configuration) {
@@ -180,13 +179,12 @@ final class BackupContradictions {
         .filter(url -> url.startsWith("s3://") && values.isValid(Keys.SNAPSHOT_FILE))
         .map(url -> url.substring("s3://".length()).split("[/?]", 2)[0])
         .filter(name -> !name.equals(name.toLowerCase(Locale.ROOT)))
-        .ifPresent(
-            name ->
-                values.warn(
-                    Keys.SNAPSHOT_FILE,
-                    "specifies the bucket "
-                        + name
-                        + ", but buckets created since 2018 have lowercase names; check whether it is "
-                        + name.toLowerCase(Locale.ROOT)));
+        .ifPresent(name ->
+            values.warn(
+                Keys.SNAPSHOT_FILE,
+                "specifies the bucket "
+                    + name
+                    + ", but buckets created since 2018 have lowercase names; check whether it is "
+                    + name.toLowerCase(Locale.ROOT)));
   }
 }

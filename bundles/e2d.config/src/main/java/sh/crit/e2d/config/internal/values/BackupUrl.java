@@ -98,13 +98,12 @@ final class BackupUrl {
         settings(url.text()).stream().filter(pair -> !pair.matches(form)).findFirst();
     wrong
         .map(pair -> pair.matches("\\p{Alpha}{1,30}=.*") ? pair.split("=", 2)[0] : "after its ?")
-        .ifPresent(
-            name ->
-                values.refuse(
-                    key,
-                    url.origin(),
-                    "has an unknown or empty setting %s; credentials belong in a profile, and the settings are %s"
-                        .formatted(name, String.join(", ", names))));
+        .ifPresent(name ->
+            values.refuse(
+                key,
+                url.origin(),
+                "has an unknown or empty setting %s; credentials belong in a profile, and the settings are %s"
+                    .formatted(name, String.join(", ", names))));
     return wrong.isEmpty();
   }
 

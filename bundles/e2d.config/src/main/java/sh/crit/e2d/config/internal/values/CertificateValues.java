@@ -103,12 +103,11 @@ public final class CertificateValues {
       values
           .draft()
           .scalar(key)
-          .ifPresent(
-              value ->
-                  values.refuse(
-                      key,
-                      value,
-                      "is too short to be renewed in time; write 1m or more, or 0 to disable issuing"));
+          .ifPresent(value ->
+              values.refuse(
+                  key,
+                  value,
+                  "is too short to be renewed in time; write 1m or more, or 0 to disable issuing"));
     }
     return life;
   }

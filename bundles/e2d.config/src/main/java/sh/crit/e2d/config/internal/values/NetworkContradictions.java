@@ -66,15 +66,14 @@ final class NetworkContradictions {
           .filter(peer -> peer.port() == etcd.port() && etcd.port() != network.gossip().port())
           .findFirst()
           .filter(peer -> values.isValid(Keys.INITIAL_PEERS))
-          .ifPresent(
-              peer ->
-                  values.refuse(
-                      Keys.INITIAL_PEERS,
-                      peer
-                          + " has a port of etcd, but nodes find each other at "
-                          + values.problems().nameOf(Keys.LISTEN_GOSSIP)
-                          + "; write "
-                          + new HostPort(peer.host(), network.gossip().port())));
+          .ifPresent(peer ->
+              values.refuse(
+                  Keys.INITIAL_PEERS,
+                  peer
+                      + " has a port of etcd, but nodes find each other at "
+                      + values.problems().nameOf(Keys.LISTEN_GOSSIP)
+                      + "; write "
+                      + new HostPort(peer.host(), network.gossip().port())));
     }
   }
 

@@ -239,13 +239,12 @@ final class NetworkValues {
         .resolve(name)
         .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
         .map(InterfaceAddresses::text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "has an underscore, which URLs do not allow, and resolves to no address that"
-                        + " others reach; write an address, or give the machine or container a"
-                        + " name like "
-                        + MessageText.printable(name.replace('_', '-'))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "has an underscore, which URLs do not allow, and resolves to no address that"
+                    + " others reach; write an address, or give the machine or container a"
+                    + " name like "
+                    + MessageText.printable(name.replace('_', '-'))));
   }
 
   /**

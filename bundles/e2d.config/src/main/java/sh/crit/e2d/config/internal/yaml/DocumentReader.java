@@ -80,10 +80,9 @@ public final class DocumentReader {
     SchemaVersion unnamed =
         Arrays.stream(SchemaVersion.values())
             .min(
-                Comparator.comparingInt(
-                    each ->
-                        new DocumentReader(source, each, draft, problems)
-                            .countUnknownKeys(document, "")))
+                Comparator.comparingInt(each ->
+                    new DocumentReader(source, each, draft, problems)
+                        .countUnknownKeys(document, "")))
             .orElseThrow();
     Optional<String> apiVersion =
         header(source, document, "apiVersion", versions, unnamed.apiVersion(), problems);

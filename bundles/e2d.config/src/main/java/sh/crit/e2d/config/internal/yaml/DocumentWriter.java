@@ -57,12 +57,11 @@ public final class DocumentWriter {
   @SuppressWarnings("unchecked") // Created by this method too.
   private Node mapping(Map<String, Object> section) {
     List<NodeTuple> tuples = new ArrayList<>();
-    section.forEach(
-        (name, value) ->
-            tuples.add(
-                new NodeTuple(
-                    text(name),
-                    value instanceof Node node ? node : mapping((Map<String, Object>) value))));
+    section.forEach((name, value) ->
+        tuples.add(
+            new NodeTuple(
+                text(name),
+                value instanceof Node node ? node : mapping((Map<String, Object>) value))));
     return new MappingNode(Tag.MAP, tuples, FlowStyle.BLOCK);
   }
 

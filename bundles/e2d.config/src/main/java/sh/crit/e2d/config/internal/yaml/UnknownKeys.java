@@ -43,10 +43,8 @@ record UnknownKeys(
     }
     return elsewhere(name)
         .map(key -> "is not a key here; did you mean " + key + "?")
-        .orElseGet(
-            () ->
-                "is not a known key; known here: "
-                    + MessageText.printable(String.join(", ", here)));
+        .orElseGet(() ->
+            "is not a known key; known here: " + MessageText.printable(String.join(", ", here)));
   }
 
   /**
@@ -56,21 +54,19 @@ record UnknownKeys(
   private Optional<String> elsewhere(String name) {
     String plain = Spelling.plain(name);
     return in(name)
-        .or(
-            () ->
-                names.keySet().stream()
-                    .filter(each -> plain.length() > 2 && each.endsWith(plain))
-                    .map(names::get)
-                    .sorted()
-                    .findFirst())
-        .or(
-            () ->
-                Spelling.nearest(
-                        name,
-                        sections.values().stream()
-                            .flatMap(Set::stream)
-                            .collect(Collectors.toCollection(TreeSet::new)))
-                    .flatMap(this::in));
+        .or(() ->
+            names.keySet().stream()
+                .filter(each -> plain.length() > 2 && each.endsWith(plain))
+                .map(names::get)
+                .sorted()
+                .findFirst())
+        .or(() ->
+            Spelling.nearest(
+                    name,
+                    sections.values().stream()
+                        .flatMap(Set::stream)
+                        .collect(Collectors.toCollection(TreeSet::new)))
+                .flatMap(this::in));
   }
 
   /** The full name of a key or section that has this name in any section. */

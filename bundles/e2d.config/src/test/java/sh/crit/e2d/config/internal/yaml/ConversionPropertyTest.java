@@ -132,10 +132,9 @@ class ConversionPropertyTest {
     if (!s3.isEmpty()) {
       sections.computeIfAbsent("snapshot", section -> new ArrayList<>()).add("s3: " + s3);
     }
-    sections.forEach(
-        (name, lines) ->
-            text.append(name.isEmpty() ? String.join("\n", lines) : name + ": " + flow(lines))
-                .append('\n'));
+    sections.forEach((name, lines) ->
+        text.append(name.isEmpty() ? String.join("\n", lines) : name + ": " + flow(lines))
+            .append('\n'));
     return text.toString();
   }
 
@@ -163,12 +162,11 @@ class ConversionPropertyTest {
   private static String quoted(String text) {
     StringBuilder quoted = new StringBuilder("\"");
     text.codePoints()
-        .forEach(
-            c ->
-                quoted.append(
-                    c < 0x20 || c > 0x7e || c == '"' || c == '\\'
-                        ? String.format("\\U%08x", c)
-                        : Character.toString(c)));
+        .forEach(c ->
+            quoted.append(
+                c < 0x20 || c > 0x7e || c == '"' || c == '\\'
+                    ? String.format("\\U%08x", c)
+                    : Character.toString(c)));
     return quoted.append('"').toString();
   }
 }

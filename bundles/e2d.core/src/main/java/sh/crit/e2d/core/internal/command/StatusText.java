@@ -232,12 +232,9 @@ public final class StatusText {
   /** Problems of certificates are among the warnings. */
   private static String certificates(StatusView view, TextLayout screen) {
     return view.certificates().stream()
-        .map(
-            c ->
-                c.use()
-                    + (c.notAfter().isEmpty()
-                        ? " unreadable"
-                        : " until " + screen.time(c.notAfter())))
+        .map(c ->
+            c.use()
+                + (c.notAfter().isEmpty() ? " unreadable" : " until " + screen.time(c.notAfter())))
         .collect(Collectors.joining(", "));
   }
 

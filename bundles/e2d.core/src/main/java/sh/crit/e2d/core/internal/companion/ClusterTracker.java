@@ -109,11 +109,8 @@ final class ClusterTracker {
       }
     }
     return reading
-        .map(
-            now ->
-                followed
-                    .flatMap(last -> stay(survey, last, now))
-                    .orElseGet(() -> follow(survey, now)))
+        .map(now ->
+            followed.flatMap(last -> stay(survey, last, now)).orElseGet(() -> follow(survey, now)))
         .orElseGet(() -> withoutQuorum(survey));
   }
 
@@ -250,11 +247,8 @@ final class ClusterTracker {
     String source =
         survey.freshest(
             followed
-                .map(
-                    last ->
-                        survey
-                            .ofCluster(last.clusterId())
-                            .filter(url -> !isFormer(survey, last, url)))
+                .map(last ->
+                    survey.ofCluster(last.clusterId()).filter(url -> !isFormer(survey, last, url)))
                 .orElseGet(() -> survey.answers().keySet().stream())
                 .filter(url -> !strangers.contains(url)));
     String why =

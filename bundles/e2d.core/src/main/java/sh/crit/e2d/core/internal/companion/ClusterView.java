@@ -95,17 +95,15 @@ record ClusterView(
     return current().stream()
         .filter(all -> all.leaderId() != 0)
         .flatMap(all -> all.members().stream())
-        .filter(
-            member ->
-                answers.values().stream()
-                    .anyMatch(status -> status.memberId() == member.id() && status.leaderId() == 0))
-        .map(
-            member ->
-                new Ailment(
-                    member.name(),
-                    Ailment.Cause.PEER_PORT_UNREACHABLE,
-                    member.name() + " has no leader, although the others have one",
-                    "check the network between the peer ports, and the log of " + member.name()))
+        .filter(member ->
+            answers.values().stream()
+                .anyMatch(status -> status.memberId() == member.id() && status.leaderId() == 0))
+        .map(member ->
+            new Ailment(
+                member.name(),
+                Ailment.Cause.PEER_PORT_UNREACHABLE,
+                member.name() + " has no leader, although the others have one",
+                "check the network between the peer ports, and the log of " + member.name()))
         .toList();
   }
 }

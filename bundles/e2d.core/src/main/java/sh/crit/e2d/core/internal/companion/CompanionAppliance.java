@@ -170,9 +170,8 @@ public final class CompanionAppliance implements Appliance {
   private String clusterId(ClusterView view) {
     return view.clusterId()
         .map(HexId::format)
-        .or(
-            () ->
-                setup.snapshots().get().map(all -> all.state().newest()).map(BackupView::clusterId))
+        .or(() ->
+            setup.snapshots().get().map(all -> all.state().newest()).map(BackupView::clusterId))
         .orElse("");
   }
 

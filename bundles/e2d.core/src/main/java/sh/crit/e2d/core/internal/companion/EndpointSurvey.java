@@ -111,10 +111,9 @@ final class EndpointSurvey {
     return status.leaderId() != 0
         && status.leaderId() != source.leaderId()
         && read(url)
-            .filter(
-                other ->
-                    other.member(source.memberId()).isEmpty()
-                        || cluster.member(status.memberId()).isEmpty())
+            .filter(other ->
+                other.member(source.memberId()).isEmpty()
+                    || cluster.member(status.memberId()).isEmpty())
             .isPresent();
   }
 

@@ -28,10 +28,9 @@ record FormerCluster(ClusterReading last, boolean preferred, long seenMillis) {
   static List<Member> leftOut(ClusterReading last, ClusterReading now) {
     return last.members().stream()
         .filter(member -> !member.learner() && now.member(member.id()).isEmpty())
-        .filter(
-            member ->
-                now.members().stream()
-                    .noneMatch(other -> member.peerUrls().stream().anyMatch(other::isAt)))
+        .filter(member ->
+            now.members().stream()
+                .noneMatch(other -> member.peerUrls().stream().anyMatch(other::isAt)))
         .toList();
   }
 

@@ -91,11 +91,10 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
     return nodes
         .lastHeard(member)
         .map(this::hostOf)
-        .or(
-            () ->
-                member.peerUrls().stream()
-                    .findFirst()
-                    .map(url -> new Host(parts.address(url), "", machine(url))));
+        .or(() ->
+            member.peerUrls().stream()
+                .findFirst()
+                .map(url -> new Host(parts.address(url), "", machine(url))));
   }
 
   private Host hostOf(NodeInfo node) {

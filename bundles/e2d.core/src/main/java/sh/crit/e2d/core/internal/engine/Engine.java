@@ -221,15 +221,14 @@ public final class Engine implements AutoCloseable {
    */
   public CompletableFuture<Void> perform(Step step) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    scheduler.execute(
-        () ->
-            whenIdle(
-                done,
-                () -> {
-                  history.ordered(scheduler.wallClock(), step);
-                  snapshot = snapshot.map(before -> RequestedRestart.during(step, before));
-                  carryOut(step, done);
-                }));
+    scheduler.execute(() ->
+        whenIdle(
+            done,
+            () -> {
+              history.ordered(scheduler.wallClock(), step);
+              snapshot = snapshot.map(before -> RequestedRestart.during(step, before));
+              carryOut(step, done);
+            }));
     return done;
   }
 
@@ -308,14 +307,13 @@ public final class Engine implements AutoCloseable {
 
   /** Applies what can change while the engine runs: timeouts, health interval and address. */
   public void reconfigure(EngineConfig changed) {
-    scheduler.execute(
-        () -> {
-          observer = observer.at(changed);
-          config = changed;
-          observer.refreshDiscovery();
-          observer.refreshCluster();
-          round();
-        });
+    scheduler.execute(() -> {
+      observer = observer.at(changed);
+      config = changed;
+      observer.refreshDiscovery();
+      observer.refreshCluster();
+      round();
+    });
   }
 
   /**
@@ -326,11 +324,10 @@ public final class Engine implements AutoCloseable {
    */
   public CompletableFuture<Boolean> depart() {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    scheduler.execute(
-        () -> {
-          observer.platform().shutDown(done);
-          round();
-        });
+    scheduler.execute(() -> {
+      observer.platform().shutDown(done);
+      round();
+    });
     return done;
   }
 
@@ -341,12 +338,11 @@ public final class Engine implements AutoCloseable {
    */
   public CompletableFuture<Void> quiesce() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    scheduler.execute(
-        () -> {
-          stopping = true;
-          round();
-          CompletableFuture<Void> unused = slot.whenFree().thenRun(() -> done.complete(null));
-        });
+    scheduler.execute(() -> {
+      stopping = true;
+      round();
+      CompletableFuture<Void> unused = slot.whenFree().thenRun(() -> done.complete(null));
+    });
     return done;
   }
 
@@ -397,12 +393,11 @@ public final class Engine implements AutoCloseable {
 
   /** Asks discovery and the backup store again at once, because a provider was added or removed. */
   public void providersChanged() {
-    scheduler.execute(
-        () -> {
-          observer.refreshDiscovery();
-          observer.refreshBackup();
-          round();
-        });
+    scheduler.execute(() -> {
+      observer.refreshDiscovery();
+      observer.refreshBackup();
+      round();
+    });
   }
 
   /** Decides again at once, because a measurement cannot wait for the next round. */

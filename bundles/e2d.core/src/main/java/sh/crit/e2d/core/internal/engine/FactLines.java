@@ -38,15 +38,12 @@ final class FactLines {
     seen.state()
         .founding()
         .current()
-        .ifPresent(
-            b ->
-                lines.add(
-                    "promise: "
-                        + b.name()
-                        + (b.restores() ? " with backup " + b.backup() : "")
-                        + (seen.state().founding().committed()
-                            ? ", committed"
-                            : ", not committed")));
+        .ifPresent(b ->
+            lines.add(
+                "promise: "
+                    + b.name()
+                    + (b.restores() ? " with backup " + b.backup() : "")
+                    + (seen.state().founding().committed() ? ", committed" : ", not committed")));
     for (PeerSighting sighting : seen.peers().sightings()) {
       lines.add(
           "peer "
@@ -94,11 +91,10 @@ final class FactLines {
   private static String process(EtcdProcessState p) {
     String exit =
         p.lastExit()
-            .map(
-                e ->
-                    "; last exit: "
-                        + e.reason().name().toLowerCase(Locale.ROOT)
-                        + (e.detail().isEmpty() ? "" : ", " + e.detail()))
+            .map(e ->
+                "; last exit: "
+                    + e.reason().name().toLowerCase(Locale.ROOT)
+                    + (e.detail().isEmpty() ? "" : ", " + e.detail()))
             .orElse("");
     return (p.running()
             ? "runs, pid " + p.pid() + (p.adopted() ? ", adopted" : "")
@@ -134,12 +130,11 @@ final class FactLines {
 
   private static String machines(List<CloudMachine> all) {
     return all.stream()
-        .map(
-            m ->
-                m.id()
-                    + (m.host().isEmpty() ? "" : " at " + m.host())
-                    + " "
-                    + m.state().name().toLowerCase(Locale.ROOT))
+        .map(m ->
+            m.id()
+                + (m.host().isEmpty() ? "" : " at " + m.host())
+                + " "
+                + m.state().name().toLowerCase(Locale.ROOT))
         .toList()
         .toString();
   }

@@ -32,11 +32,10 @@ final class MemberNodes {
     Observation seen = at.seen();
     return seen.cluster()
         .value()
-        .filter(
-            c ->
-                seen.etcd().running()
-                    && c.clusterId() == cluster
-                    && c.members().stream().anyMatch(this::isSelf));
+        .filter(c ->
+            seen.etcd().running()
+                && c.clusterId() == cluster
+                && c.members().stream().anyMatch(this::isSelf));
   }
 
   List<Member> members() {
@@ -109,11 +108,10 @@ final class MemberNodes {
     List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
     long count =
         voters.stream()
-            .map(
-                m ->
-                    isSelf(m)
-                        ? Optional.of(own)
-                        : presentAs(m).flatMap(NodeInfo::owner).map(OwnerInfo::state))
+            .map(m ->
+                isSelf(m)
+                    ? Optional.of(own)
+                    : presentAs(m).flatMap(NodeInfo::owner).map(OwnerInfo::state))
             .flatMap(Optional::stream)
             .filter(states::contains)
             .count();

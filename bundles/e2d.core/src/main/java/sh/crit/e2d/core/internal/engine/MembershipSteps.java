@@ -60,14 +60,13 @@ final class MembershipSteps {
             step.describe(),
             ClusterChangeLock.A_CHANGE,
             lease ->
-                turn.during(
-                    () -> {
-                      if (lease.equals(ClusterChangeLock.NO_LEASE)) {
-                        turn.requireFree(parts.heard(), staying(step), false);
-                      }
-                      action.perform(step, run);
-                      return step;
-                    }));
+                turn.during(() -> {
+                  if (lease.equals(ClusterChangeLock.NO_LEASE)) {
+                    turn.requireFree(parts.heard(), staying(step), false);
+                  }
+                  action.perform(step, run);
+                  return step;
+                }));
   }
 
   private static List<Member> staying(Step.MembershipChange change) {
@@ -185,10 +184,9 @@ final class MembershipSteps {
    */
   private boolean isHeard(Member member, long cluster) {
     return parts.heard().stream()
-        .anyMatch(
-            p ->
-                p.data().isOf(cluster, member.id())
-                    || (member.isAt(p.peerUrl()) && (p.etcdRunning() || !p.data().isAbsent())));
+        .anyMatch(p ->
+            p.data().isOf(cluster, member.id())
+                || (member.isAt(p.peerUrl()) && (p.etcdRunning() || !p.data().isAbsent())));
   }
 
   private static E2dException doubt(Step.RemoveMember evict, String why) {

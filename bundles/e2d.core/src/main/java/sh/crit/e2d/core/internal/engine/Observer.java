@@ -301,9 +301,8 @@ final class Observer {
     List<NodeInfo> heard = parts.heard();
     List<Member> unheard =
         cluster.members().stream()
-            .filter(
-                m ->
-                    !m.isAt(config.peerUrl()) && heard.stream().noneMatch(p -> m.isAt(p.peerUrl())))
+            .filter(m ->
+                !m.isAt(config.peerUrl()) && heard.stream().noneMatch(p -> m.isAt(p.peerUrl())))
             .toList();
     heartbeat.poll(
         cluster.fact().value(), data.fact().value().filter(any -> process.running()), unheard);

@@ -277,11 +277,10 @@ final class OwnerPoller {
       nodes
           .told(OwnerInfo::takeover)
           .filter(id -> !id.equals(repeatedTakeover))
-          .ifPresent(
-              id -> {
-                repeatedTakeover = id;
-                order(() -> {});
-              });
+          .ifPresent(id -> {
+            repeatedTakeover = id;
+            order(() -> {});
+          });
     }
   }
 
@@ -305,11 +304,10 @@ final class OwnerPoller {
 
   /** Takes the store by a command, which counts even if the store fails. */
   void takeOver(EngineConfig config, CompletableFuture<Void> done) {
-    order(
-        () -> {
-          ownTakeover = config.instance() + "-" + scheduler.nanos();
-          done.complete(null);
-        });
+    order(() -> {
+      ownTakeover = config.instance() + "-" + scheduler.nanos();
+      done.complete(null);
+    });
   }
 
   private void order(Runnable then) {

@@ -117,15 +117,13 @@ final class PlatformPoller {
   /** A machine that is called gone while it runs believes that only when it is shut down. */
   private MachineNotice notice(List<CloudMachine> list) {
     boolean terminates =
-        own.filter(
-                m ->
-                    m.state() == CloudMachine.State.TERMINATING
-                        || (shutdown.isPresent()
-                            && list.stream()
-                                .anyMatch(
-                                    each ->
-                                        each.id().equals(m.id())
-                                            && each.state() == CloudMachine.State.GONE)))
+        own.filter(m ->
+                m.state() == CloudMachine.State.TERMINATING
+                    || (shutdown.isPresent()
+                        && list.stream()
+                            .anyMatch(each ->
+                                each.id().equals(m.id())
+                                    && each.state() == CloudMachine.State.GONE)))
             .isPresent();
     return announced == MachineNotice.NONE && terminates ? MachineNotice.TERMINATION : announced;
   }
@@ -140,14 +138,12 @@ final class PlatformPoller {
     PlatformReport now = report();
     own =
         now.at(self)
-            .or(
-                () ->
-                    own.map(
-                        before ->
-                            now.existing().stream()
-                                .filter(m -> m.id().equals(before.id()))
-                                .findFirst()
-                                .orElse(before)));
+            .or(() ->
+                own.map(before ->
+                    now.existing().stream()
+                        .filter(m -> m.id().equals(before.id()))
+                        .findFirst()
+                        .orElse(before)));
     onNews.run();
   }
 

@@ -85,11 +85,8 @@ public final class RestoreOffers {
               + " confirms it; set caKey to authenticate gossip");
     }
     return heard.stream()
-        .map(
-            peer ->
-                peer.info().rewind().filter(doubtful::contains).isPresent()
-                    ? withoutOrder(peer)
-                    : peer)
+        .map(peer ->
+            peer.info().rewind().filter(doubtful::contains).isPresent() ? withoutOrder(peer) : peer)
         .toList();
   }
 

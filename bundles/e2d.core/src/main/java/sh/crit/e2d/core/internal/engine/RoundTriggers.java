@@ -77,11 +77,10 @@ final class RoundTriggers implements AutoCloseable {
   /** Many changes at once cause one round. */
   private void wake() {
     if (!roundPending) {
-      scheduler.execute(
-          () -> {
-            roundPending = false;
-            round.run();
-          });
+      scheduler.execute(() -> {
+        roundPending = false;
+        round.run();
+      });
       roundPending = true;
     }
   }

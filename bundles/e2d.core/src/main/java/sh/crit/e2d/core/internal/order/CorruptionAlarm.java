@@ -73,13 +73,12 @@ public final class CorruptionAlarm {
         && control
             .lastSeen()
             .filter(seen -> seen.state().stance() == Stance.ACTIVE)
-            .filter(
-                seen ->
-                    seen.etcd()
-                        .data()
-                        .value()
-                        .filter(d -> d.memberId() == seen.etcd().leaderId())
-                        .isPresent())
+            .filter(seen ->
+                seen.etcd()
+                    .data()
+                    .value()
+                    .filter(d -> d.memberId() == seen.etcd().leaderId())
+                    .isPresent())
             .isPresent();
   }
 

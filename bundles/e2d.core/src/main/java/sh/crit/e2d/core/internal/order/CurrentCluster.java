@@ -81,13 +81,12 @@ final class CurrentCluster {
     return engine
         .snapshot()
         .map(EngineState::seen)
-        .map(
-            seen ->
-                Endpoints.withOwn(
-                    read,
-                    seen.etcd().running(),
-                    seen.etcd().data().value(),
-                    engine.config().clientUrl()))
+        .map(seen ->
+            Endpoints.withOwn(
+                read,
+                seen.etcd().running(),
+                seen.etcd().data().value(),
+                engine.config().clientUrl()))
         .orElse(read);
   }
 
@@ -190,17 +189,15 @@ final class CurrentCluster {
   /** Finds a member by name, ID or peer URL. */
   Member named(String subject) throws E2dException {
     return reading.members().stream()
-        .filter(
-            m ->
-                m.name().equals(subject) || HexId.format(m.id()).equals(subject) || m.isAt(subject))
+        .filter(m ->
+            m.name().equals(subject) || HexId.format(m.id()).equals(subject) || m.isAt(subject))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.NOT_FOUND,
-                    "order",
-                    subject,
-                    "no member '" + subject + "'; the members are " + labels(reading.members())));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.NOT_FOUND,
+                "order",
+                subject,
+                "no member '" + subject + "'; the members are " + labels(reading.members())));
   }
 
   /** The voters that answer now, except one. */

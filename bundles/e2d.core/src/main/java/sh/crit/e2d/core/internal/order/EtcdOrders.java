@@ -79,10 +79,9 @@ final class EtcdOrders {
     effects.add("etcd on " + name + " restarts with its data");
     effects.addAll(program.difference().wanted());
     Optional<Member> changesToTls = peerTls.due(others.cluster());
-    changesToTls.ifPresent(
-        m ->
-            effects.add(
-                "the other members then connect to it with TLS, " + control.config().peerUrl()));
+    changesToTls.ifPresent(m ->
+        effects.add(
+            "the other members then connect to it with TLS, " + control.config().peerUrl()));
     RollingChange.Change change =
         restart -> {
           if (changesToTls.isPresent()) {
@@ -188,10 +187,9 @@ final class EtcdOrders {
 
   private String requireVersion() throws E2dException {
     return version()
-        .orElseThrow(
-            () ->
-                NodeControl.refused(
-                    "the etcd of this node does not answer, so its version is unknown"));
+        .orElseThrow(() ->
+            NodeControl.refused(
+                "the etcd of this node does not answer, so its version is unknown"));
   }
 
   /**

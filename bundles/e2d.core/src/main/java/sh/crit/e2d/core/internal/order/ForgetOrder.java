@@ -50,10 +50,9 @@ final class ForgetOrder {
         givenUp.toString(),
         effects,
         () -> {
-          control.remember(
-              state ->
-                  state.withPlacements(
-                      Stream.concat(state.placements().stream(), givenUp.stream()).toList()));
+          control.remember(state ->
+              state.withPlacements(
+                  Stream.concat(state.placements().stream(), givenUp.stream()).toList()));
           return effects;
         });
   }

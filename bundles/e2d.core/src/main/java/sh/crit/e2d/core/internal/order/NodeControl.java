@@ -207,12 +207,11 @@ final class NodeControl {
   private EngineState snapshot() throws E2dException {
     return engine
         .snapshot()
-        .orElseThrow(
-            () ->
-                refused(
-                    engine.startProblem().isEmpty()
-                        ? "the node has just started and has not read its state yet; try again shortly"
-                        : "this node has not started: " + engine.startProblem()));
+        .orElseThrow(() ->
+            refused(
+                engine.startProblem().isEmpty()
+                    ? "the node has just started and has not read its state yet; try again shortly"
+                    : "this node has not started: " + engine.startProblem()));
   }
 
   /**

@@ -76,11 +76,8 @@ final class NodeOrders {
         accepted.mark(),
         effects,
         () -> {
-          control.remember(
-              state ->
-                  state.rewind().filter(accepted::equals).isPresent()
-                      ? state.withoutOffer()
-                      : state);
+          control.remember(state ->
+              state.rewind().filter(accepted::equals).isPresent() ? state.withoutOffer() : state);
           return effects;
         },
         true);
@@ -101,10 +98,8 @@ final class NodeOrders {
     Member own =
         cluster
             .own(control.seen())
-            .orElseThrow(
-                () ->
-                    NodeControl.refused(
-                        "this node is not a member of a cluster, so it cannot leave"));
+            .orElseThrow(() ->
+                NodeControl.refused("this node is not a member of a cluster, so it cannot leave"));
     requireOwnData(cluster, own);
     cluster.requireNoneLeaving(control.present(), own);
     List<Member> rest = cluster.healthyVotersBut(own);
@@ -198,9 +193,8 @@ final class NodeOrders {
             .filter(p -> !p.peerUrl().equals(control.config().peerUrl()))
             .map(p -> "node " + p.name() + " at " + p.gossip() + " has its data")
             .findFirst()
-            .or(
-                () ->
-                    cluster.answers(listed) ? Optional.of("the member answers") : Optional.empty());
+            .or(() ->
+                cluster.answers(listed) ? Optional.of("the member answers") : Optional.empty());
     if (holder.isPresent()) {
       throw NodeControl.refused(
           "member "

@@ -81,9 +81,8 @@ public final class PodSetReader {
     Optional<PodSet> now = read();
     if (now.isEmpty()) {
       return last.filter(PodSet::isUpdating)
-          .map(
-              set ->
-                  "the pods are being updated, and Kubernetes does not report which one is next");
+          .map(set ->
+              "the pods are being updated, and Kubernetes does not report which one is next");
     }
     return members.stream()
         .flatMap(member -> now.get().pod(member.name()).stream())

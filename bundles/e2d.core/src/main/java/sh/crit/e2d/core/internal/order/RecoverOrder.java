@@ -131,19 +131,16 @@ final class RecoverOrder {
     effects.addAll(parts.restorer().effectsOnClients(List.of()));
     seen.etcd()
         .refusal()
-        .map(
-            exit ->
-                "etcd refused this data when it last ran, and may refuse it again: "
-                    + exit.detail())
+        .map(exit ->
+            "etcd refused this data when it last ran, and may refuse it again: " + exit.detail())
         .ifPresent(effects::add);
     own.members().stream()
         .filter(m -> m.id() != own.memberId())
-        .map(
-            m ->
-                "member "
-                    + CurrentCluster.label(m)
-                    + " is abandoned; never start it again with its data:"
-                    + " move its member directory away first")
+        .map(m ->
+            "member "
+                + CurrentCluster.label(m)
+                + " is abandoned; never start it again with its data:"
+                + " move its member directory away first")
         .forEach(effects::add);
     if (seen.etcd().running()) {
       effects.add(

@@ -347,10 +347,9 @@ final class RestoreOrder {
     return seen.state()
         .rewind()
         .filter(r -> !r.decided() && !r.isBy(seen.self().peerUrl()))
-        .filter(
-            r ->
-                present.stream()
-                    .filter(p -> p.rewind().filter(r::isSame).isPresent())
-                    .noneMatch(p -> p.rewind().get().decided() || r.isBy(p.peerUrl())));
+        .filter(r ->
+            present.stream()
+                .filter(p -> p.rewind().filter(r::isSame).isPresent())
+                .noneMatch(p -> p.rewind().get().decided() || r.isBy(p.peerUrl())));
   }
 }

@@ -209,13 +209,11 @@ final class RollingChange {
         what,
         ClusterChangeLock.A_RESTART,
         lease ->
-            turn.during(
-                () -> {
-                  boolean alone = handOver(lease);
-                  return change.make(
-                      () ->
-                          restart(changedProgram(alone), alone, control.renewal(lease), () -> {}));
-                }));
+            turn.during(() -> {
+              boolean alone = handOver(lease);
+              return change.make(
+                  () -> restart(changedProgram(alone), alone, control.renewal(lease), () -> {}));
+            }));
   }
 
   /**
@@ -224,13 +222,12 @@ final class RollingChange {
    * @param meanwhile runs each second until etcd is started again
    */
   List<String> defragment(Lease lease, Runnable meanwhile) throws E2dException {
-    return turn.during(
-        () -> {
-          boolean alone = handOver(lease);
-          Step.RestartEtcd step =
-              new Step.RestartEtcd("", control.config().clientUrl(), alone && mayBeKilled(), true);
-          return restart(step, alone, control.renewal(lease), meanwhile);
-        });
+    return turn.during(() -> {
+      boolean alone = handOver(lease);
+      Step.RestartEtcd step =
+          new Step.RestartEtcd("", control.config().clientUrl(), alone && mayBeKilled(), true);
+      return restart(step, alone, control.renewal(lease), meanwhile);
+    });
   }
 
   /** Leaves the cluster to the other voters; returns whether there are none. */

@@ -16,11 +16,10 @@ record StoreOrder(NodeControl control) {
   Optional<PreparedOrder> prepare() {
     return control
         .lastSeen()
-        .filter(
-            seen ->
-                !seen.etcd().running()
-                    && seen.cluster().value().isEmpty()
-                    && (isHeldUp(seen) || control.waitsForOwner()))
+        .filter(seen ->
+            !seen.etcd().running()
+                && seen.cluster().value().isEmpty()
+                && (isHeldUp(seen) || control.waitsForOwner()))
         .map(this::plan);
   }
 
@@ -28,11 +27,10 @@ record StoreOrder(NodeControl control) {
     Fact<StoreStanding> store = seen.peers().signs().store();
     return store
         .value()
-        .map(
-            s ->
-                s.verdict() == StoreStanding.Verdict.TAKEN
-                    || s.verdict() == StoreStanding.Verdict.ASKING
-                    || s.trace() != RestoreTrace.NONE)
+        .map(s ->
+            s.verdict() == StoreStanding.Verdict.TAKEN
+                || s.verdict() == StoreStanding.Verdict.ASKING
+                || s.trace() != RestoreTrace.NONE)
         .orElse(
             !store.isPending()
                 && seen.etcd().data().value().filter(DataDescriptor::isAbsent).isPresent());
@@ -56,12 +54,11 @@ record StoreOrder(NodeControl control) {
                 .data()
                 .value()
                 .filter(DataDescriptor::isIntact)
-                .map(
-                    data ->
-                        "cluster "
-                            + HexId.format(data.clusterId())
-                            + " starts with the data here, which lacks what was written to the other"
-                            + " one; the other cluster's backups stay in the history")
+                .map(data ->
+                    "cluster "
+                        + HexId.format(data.clusterId())
+                        + " starts with the data here, which lacks what was written to the other"
+                        + " one; the other cluster's backups stay in the history")
                 .orElse(
                     "the nodes here continue their restore; if they are a standby, they remain one"));
     return new PreparedOrder(

@@ -120,9 +120,8 @@ public final class ClusterNodes implements Nodes {
   private static Optional<HealthView> parse(String text) {
     try {
       return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, HealthView.class))
-          .filter(
-              health ->
-                  health.checks().stream().allMatch(c -> c.name() != null && c.detail() != null));
+          .filter(health ->
+              health.checks().stream().allMatch(c -> c.name() != null && c.detail() != null));
     } catch (RuntimeException e) {
       // The parser also passes on exceptions from the records' constructors.
       return Optional.empty();

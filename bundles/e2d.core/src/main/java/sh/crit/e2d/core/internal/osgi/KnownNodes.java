@@ -110,10 +110,9 @@ final class KnownNodes {
     NodeInfo info = sighting.info();
     boolean replaced =
         sightings.stream()
-            .anyMatch(
-                other ->
-                    other.info().name().equals(info.name())
-                        && other.heardNanos() - sighting.heardNanos() > 0);
+            .anyMatch(other ->
+                other.info().name().equals(info.name())
+                    && other.heardNanos() - sighting.heardNanos() > 0);
     return !replaced && (isMember(info) || status.members().isEmpty());
   }
 

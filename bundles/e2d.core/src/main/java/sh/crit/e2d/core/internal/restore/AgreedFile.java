@@ -81,12 +81,11 @@ final class AgreedFile implements AutoCloseable {
     byte[] bytes =
         Optional.of(offered)
             .filter(own -> hasHash(own, hash))
-            .or(
-                () ->
-                    heard.get().stream()
-                        .map(node -> download(node, hash))
-                        .filter(got -> hasHash(got, hash))
-                        .findFirst())
+            .or(() ->
+                heard.get().stream()
+                    .map(node -> download(node, hash))
+                    .filter(got -> hasHash(got, hash))
+                    .findFirst())
             .orElseThrow(() -> missing("no other node provides the agreed " + file.getFileName()));
     try {
       Files.deleteIfExists(file);

@@ -298,11 +298,10 @@ final class SharedDatabase implements AutoCloseable {
   /** The latest promise of either node by which the asker restores this backup. */
   private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
     Optional<Ballot> own = seen.get().flatMap(s -> s.state().founding().current());
-    return asker.flatMap(
-        node ->
-            Stream.concat(own.stream(), node.founding().current().stream())
-                .filter(b -> names(b, new Ballot.Founder(node.name(), node.peerUrl()), backup))
-                .max(Comparator.comparingLong(Ballot::number)));
+    return asker.flatMap(node ->
+        Stream.concat(own.stream(), node.founding().current().stream())
+            .filter(b -> names(b, new Ballot.Founder(node.name(), node.peerUrl()), backup))
+            .max(Comparator.comparingLong(Ballot::number)));
   }
 
   private String readText(Optional<NodeInfo> asker, String question) throws E2dException {

@@ -45,12 +45,11 @@ public final class StoreBackup implements PreChangeBackup {
   private Snapshots service() throws E2dException {
     return snapshots
         .get()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.FAILED,
-                    "core.safeguard",
-                    "snapshot.file",
-                    "snapshot.file is configured, but no active bundle takes backups"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.FAILED,
+                "core.safeguard",
+                "snapshot.file",
+                "snapshot.file is configured, but no active bundle takes backups"));
   }
 }

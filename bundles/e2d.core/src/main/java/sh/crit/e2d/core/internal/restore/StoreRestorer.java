@@ -145,10 +145,9 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     // A node that sees a cluster, or has data, is unlikely to restore what it finds.
     boolean needless =
         seen.get()
-            .filter(
-                s ->
-                    s.cluster().value().isPresent()
-                        || s.etcd().data().value().filter(DataDescriptor::isIntact).isPresent())
+            .filter(s ->
+                s.cluster().value().isPresent()
+                    || s.etcd().data().value().filter(DataDescriptor::isIntact).isPresent())
             .isPresent();
     return needless ? offered() : running.search(backups()::newest).map(Backups.Offer::announced);
   }
@@ -363,16 +362,15 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     List<String> lines = new ArrayList<>();
     readiness
         .newerThan(chosen, others)
-        .forEach(
-            (node, id) -> {
-              if (!isSeen(id)) {
-                lines.add(
-                    node.name()
-                        + " has newer backups, up to "
-                        + id
-                        + ", that this node cannot see: run the command there to use them");
-              }
-            });
+        .forEach((node, id) -> {
+          if (!isSeen(id)) {
+            lines.add(
+                node.name()
+                    + " has newer backups, up to "
+                    + id
+                    + ", that this node cannot see: run the command there to use them");
+          }
+        });
     return lines;
   }
 

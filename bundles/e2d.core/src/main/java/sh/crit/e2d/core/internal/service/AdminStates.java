@@ -90,15 +90,14 @@ final class AdminStates {
     }
     peers.stream()
         .filter(p -> p.stance().filter(s -> s != Stance.ACTIVE).isPresent())
-        .map(
-            p ->
-                "node "
-                    + p.name()
-                    + " at "
-                    + p.gossip()
-                    + " "
-                    + describe(p.stance().orElseThrow())
-                    + "; use e2d resume there to return to normal operation")
+        .map(p ->
+            "node "
+                + p.name()
+                + " at "
+                + p.gossip()
+                + " "
+                + describe(p.stance().orElseThrow())
+                + "; use e2d resume there to return to normal operation")
         .sorted()
         .forEach(lines::add);
     return lines;

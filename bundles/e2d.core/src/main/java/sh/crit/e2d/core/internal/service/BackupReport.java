@@ -28,10 +28,9 @@ public final class BackupReport {
         .get()
         .map(Snapshots::state)
         .map(Snapshots.State::newest)
-        .map(
-            b ->
-                new StatusView.SnapshotView(
-                    b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
+        .map(b ->
+            new StatusView.SnapshotView(
+                b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
   }
 
   /** Whether the store protects the cluster with this ID, which is empty if it is not known. */
@@ -83,12 +82,11 @@ public final class BackupReport {
 
   private String newest(Optional<BackupView> backup) {
     return backup
-        .map(
-            b ->
-                "last full backup at "
-                    + b.time()
-                    + (b.verified().isEmpty() ? ", not verified" : "")
-                    + (changesAfter(b) > 0 ? ", with incremental backups since" : ""))
+        .map(b ->
+            "last full backup at "
+                + b.time()
+                + (b.verified().isEmpty() ? ", not verified" : "")
+                + (changesAfter(b) > 0 ? ", with incremental backups since" : ""))
         .orElse("this node knows no backup yet");
   }
 }

@@ -54,12 +54,11 @@ public final class MemberReport {
   /** Gives each member its own ailment, or else one that names nobody. */
   public static List<MemberView> withAilments(List<MemberView> members, List<Ailment> ailments) {
     return members.stream()
-        .map(
-            member ->
-                named(member.name(), ailments)
-                    .or(() -> named("", ailments))
-                    .map(member::with)
-                    .orElse(member))
+        .map(member ->
+            named(member.name(), ailments)
+                .or(() -> named("", ailments))
+                .map(member::with)
+                .orElse(member))
         .toList();
   }
 
@@ -102,14 +101,13 @@ public final class MemberReport {
     return Inquiry.start(DEADLINE, time -> cluster.status(member.clientUrls().get(0), time))
         // Another member may have started at its address.
         .thenApply(answer -> answer.filter(status -> status.memberId() == member.id()))
-        .thenApply(
-            answer ->
-                view(
-                    member,
-                    leaderId,
-                    stance,
-                    answer.isPresent() ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE,
-                    answer));
+        .thenApply(answer ->
+            view(
+                member,
+                leaderId,
+                stance,
+                answer.isPresent() ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE,
+                answer));
   }
 
   private static MemberView view(
@@ -156,12 +154,8 @@ public final class MemberReport {
         : Optional.of(
             "not answering: "
                 + silent.stream()
-                    .map(
-                        m ->
-                            (m.name().isEmpty() ? "a new member" : m.name())
-                                + " ("
-                                + m.peerUrl()
-                                + ")")
+                    .map(m ->
+                        (m.name().isEmpty() ? "a new member" : m.name()) + " (" + m.peerUrl() + ")")
                     .collect(Collectors.joining(", "))
                 + "; "
                 + answering

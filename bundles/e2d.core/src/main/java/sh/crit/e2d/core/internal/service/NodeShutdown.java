@@ -51,11 +51,10 @@ final class NodeShutdown {
     }
     stored = true;
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              storeRemains(parts, last);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          storeRemains(parts, last);
+          return null;
+        });
     DaemonThreads.start("e2d-last-writes", task);
     try {
       task.get(STORING.toSeconds(), TimeUnit.SECONDS);

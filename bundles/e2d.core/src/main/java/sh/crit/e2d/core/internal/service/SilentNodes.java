@@ -30,12 +30,11 @@ final class SilentNodes {
         .filter(member -> member.answers() && member.stance().isEmpty())
         .filter(member -> !isAt(member, snapshot.seen().self().peerUrl()))
         .filter(member -> heard.stream().noneMatch(node -> runs(node, member)))
-        .map(
-            member ->
-                "e2d on "
-                    + member.name()
-                    + " is unreachable, although its etcd is running; start e2d there, or fix the"
-                    + " network to its gossip port")
+        .map(member ->
+            "e2d on "
+                + member.name()
+                + " is unreachable, although its etcd is running; start e2d there, or fix the"
+                + " network to its gossip port")
         .toList();
   }
 

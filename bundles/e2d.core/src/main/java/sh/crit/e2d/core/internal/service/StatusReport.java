@@ -173,15 +173,14 @@ final class StatusReport {
         .cluster()
         .value()
         .map(ClusterReading::clusterId)
-        .or(
-            () ->
-                snapshot
-                    .seen()
-                    .etcd()
-                    .data()
-                    .value()
-                    .filter(DataDescriptor::isIntact)
-                    .map(DataDescriptor::clusterId))
+        .or(() ->
+            snapshot
+                .seen()
+                .etcd()
+                .data()
+                .value()
+                .filter(DataDescriptor::isIntact)
+                .map(DataDescriptor::clusterId))
         .map(HexId::format)
         .orElse("");
   }
@@ -251,12 +250,11 @@ final class StatusReport {
         .lastIn(decisions)
         .map(step -> Instant.parse(step.time()).truncatedTo(ChronoUnit.SECONDS))
         .filter(time -> now.isBefore(time.plus(Duration.ofDays(1))))
-        .map(
-            time ->
-                "at "
-                    + time
-                    + " this member's data differed from the majority's, so its clients may have read"
-                    + " wrong values: see e2d explain -n 50, and check its disk and memory");
+        .map(time ->
+            "at "
+                + time
+                + " this member's data differed from the majority's, so its clients may have read"
+                + " wrong values: see e2d explain -n 50, and check its disk and memory");
   }
 
   /**
@@ -271,13 +269,12 @@ final class StatusReport {
         .filter(ballot -> ballot.terms().areForEarlierVersions())
         .map(ballot -> Instant.ofEpochMilli(ballot.time()).truncatedTo(ChronoUnit.SECONDS))
         .filter(time -> now.isBefore(time.plus(Duration.ofDays(1))))
-        .map(
-            time ->
-                "at "
-                    + time
-                    + " this cluster was restored while a node ran an earlier version of e2d, so leases"
-                    + " that were alive may be gone, and the revision may have fallen if the store was"
-                    + " an old copy: restart the clients that hold leases or watches");
+        .map(time ->
+            "at "
+                + time
+                + " this cluster was restored while a node ran an earlier version of e2d, so leases"
+                + " that were alive may be gone, and the revision may have fallen if the store was"
+                + " an old copy: restart the clients that hold leases or watches");
   }
 
   /** Warns when the cluster still serves but tolerates fewer failures than configured. */

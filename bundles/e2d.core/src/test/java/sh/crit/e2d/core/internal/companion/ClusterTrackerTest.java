@@ -206,14 +206,9 @@ class ClusterTrackerTest {
     void run(long cluster, long revision, long... ids) {
       List<Member> all =
           LongStream.of(ids)
-              .mapToObj(
-                  id ->
-                      new Member(
-                          id,
-                          "m" + id,
-                          List.of("http://m" + id + ":2380"),
-                          List.of(url(id)),
-                          false))
+              .mapToObj(id ->
+                  new Member(
+                      id, "m" + id, List.of("http://m" + id + ":2380"), List.of(url(id)), false))
               .toList();
       for (long id : ids) {
         running.put(

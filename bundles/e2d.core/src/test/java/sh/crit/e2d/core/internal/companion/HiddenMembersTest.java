@@ -59,14 +59,13 @@ class HiddenMembersTest {
     SecondMember(String url) {
       listed =
           LongStream.of(1, 2, 3)
-              .mapToObj(
-                  id ->
-                      new Member(
-                          id,
-                          "m" + id,
-                          List.of("https://m" + id + ":2380"),
-                          List.of(url.replace("N", "" + id)),
-                          false))
+              .mapToObj(id ->
+                  new Member(
+                      id,
+                      "m" + id,
+                      List.of("https://m" + id + ":2380"),
+                      List.of(url.replace("N", "" + id)),
+                      false))
               .toList();
     }
 

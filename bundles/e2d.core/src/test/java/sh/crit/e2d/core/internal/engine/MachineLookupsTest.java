@@ -47,11 +47,10 @@ class MachineLookupsTest {
 
   private boolean waitsAfter(int seconds, MachineLookups.Source source) {
     for (int i = 0; i < seconds; i++) {
-      lookups.poll(
-          id -> {
-            calls++;
-            return source.state(id);
-          });
+      lookups.poll(id -> {
+        calls++;
+        return source.state(id);
+      });
       scheduler.run();
       scheduler.pass(Duration.ofSeconds(1));
     }

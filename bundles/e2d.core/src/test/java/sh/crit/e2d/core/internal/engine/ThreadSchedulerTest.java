@@ -70,10 +70,9 @@ class ThreadSchedulerTest {
     CompletableFuture<List<String>> after = new CompletableFuture<>();
     try (ThreadScheduler scheduler = new ThreadScheduler()) {
       for (int i = 0; i < 3; i++) {
-        scheduler.execute(
-            () -> {
-              throw new StackOverflowError();
-            });
+        scheduler.execute(() -> {
+          throw new StackOverflowError();
+        });
       }
       scheduler.execute(() -> during.complete(Loop.problems()));
       scheduler.execute(() -> after.complete(Loop.problems()));

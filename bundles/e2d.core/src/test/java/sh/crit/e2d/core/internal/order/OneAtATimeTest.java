@@ -41,13 +41,12 @@ class OneAtATimeTest {
     bench.lock.claim = Optional.of(OTHER);
 
     Map.of(Kind.REMOVE, "n3", Kind.LEAVE, "", Kind.MOVE_LEADER, "n2")
-        .forEach(
-            (kind, subject) -> {
-              E2dException e = assertThrows(E2dException.class, () -> bench.order(kind, subject));
+        .forEach((kind, subject) -> {
+          E2dException e = assertThrows(E2dException.class, () -> bench.order(kind, subject));
 
-              assertEquals(ErrorCode.REFUSED_FOR_NOW, e.code());
-              assertTrue(e.getMessage().contains(OTHER + "; nothing was changed"), e.getMessage());
-            });
+          assertEquals(ErrorCode.REFUSED_FOR_NOW, e.code());
+          assertTrue(e.getMessage().contains(OTHER + "; nothing was changed"), e.getMessage());
+        });
     assertEquals(List.of(), bench.etcds.removed);
     assertEquals(Stance.ACTIVE, bench.state.stance());
   }

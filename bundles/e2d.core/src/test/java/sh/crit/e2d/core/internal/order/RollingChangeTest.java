@@ -84,12 +84,11 @@ class RollingChangeTest {
   @Test
   void waitsForAsLongAsEtcdLoads() throws Exception {
     bench.etcds.blocked = Set.of(1L);
-    bench.duringPause(
-        () -> {
-          bench.scheduler.pass(Duration.ofSeconds(30));
-          bench.program.loaded += 100 << 20;
-          bench.etcds.blocked = bench.program.loaded < 8L << 30 ? Set.of(1L) : Set.of();
-        });
+    bench.duringPause(() -> {
+      bench.scheduler.pass(Duration.ofSeconds(30));
+      bench.program.loaded += 100 << 20;
+      bench.etcds.blocked = bench.program.loaded < 8L << 30 ? Set.of(1L) : Set.of();
+    });
 
     String done = bench.order(Kind.RESTART, "").effects().toString();
 

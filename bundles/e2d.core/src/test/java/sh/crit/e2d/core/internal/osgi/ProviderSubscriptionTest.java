@@ -56,11 +56,10 @@ class ProviderSubscriptionTest {
 
   @Test
   void endsAWatchThatStartsTooLate() {
-    providerWatch.begin(
-        () -> {
-          providerWatch.close();
-          return () -> said.add("ended");
-        });
+    providerWatch.begin(() -> {
+      providerWatch.close();
+      return () -> said.add("ended");
+    });
 
     assertEquals(List.of("ended"), said);
   }
@@ -68,11 +67,10 @@ class ProviderSubscriptionTest {
   @Test
   void closedWatchDoesNotStart() {
     providerWatch.close();
-    providerWatch.begin(
-        () -> {
-          said.add("begun");
-          return () -> {};
-        });
+    providerWatch.begin(() -> {
+      said.add("begun");
+      return () -> {};
+    });
 
     assertEquals(List.of(), said);
   }

@@ -102,11 +102,10 @@ class SickMembersTest {
 
   private List<Cause> failing(String member) {
     return Stream.of(Cause.values())
-        .filter(
-            cause ->
-                !HealthReport.ailments(
-                        service.localStatus().withAilments(List.of(ailment(member, cause))))
-                    .passed())
+        .filter(cause ->
+            !HealthReport.ailments(
+                    service.localStatus().withAilments(List.of(ailment(member, cause))))
+                .passed())
         .toList();
   }
 

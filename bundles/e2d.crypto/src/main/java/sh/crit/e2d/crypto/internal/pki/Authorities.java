@@ -48,9 +48,8 @@ record Authorities(Path file, List<X509Certificate> certificates) {
           .filter(each -> !each.getPublicKey().equals(signing.getPublicKey()))
           .filter(
               each -> !each.getNotBefore().toInstant().isAfter(signing.getNotBefore().toInstant()))
-          .filter(
-              each ->
-                  keys.stream().anyMatch(key -> CertificatePair.isKeyOf(key, each.getPublicKey())))
+          .filter(each ->
+              keys.stream().anyMatch(key -> CertificatePair.isKeyOf(key, each.getPublicKey())))
           .toList();
     } catch (IOException | GeneralSecurityException e) {
       throw CertificatePair.unreadable(caKey, e);

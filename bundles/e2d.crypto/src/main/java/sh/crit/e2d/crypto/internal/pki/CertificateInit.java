@@ -109,13 +109,12 @@ public final class CertificateInit implements CertificateFiles {
   /** Existing certificates need their CA: a new one beside them would look like their issuer. */
   private static Authority signer(
       Optional<Authority> found, CertificatePair pair, CertificatePair ca) throws E2dException {
-    return found.orElseThrow(
-        () ->
-            CertificatePair.bad(
-                pair.certificate(),
-                "exists without its CA "
-                    + ca.certificate()
-                    + "; put the CA beside it, or use another directory for a new one"));
+    return found.orElseThrow(() ->
+        CertificatePair.bad(
+            pair.certificate(),
+            "exists without its CA "
+                + ca.certificate()
+                + "; put the CA beside it, or use another directory for a new one"));
   }
 
   private List<String> problems(CertificatePair pair, Authority authority) throws E2dException {

@@ -105,12 +105,11 @@ final class CertificateKeeper {
       Optional<X509Certificate> found = leaf.find();
       if (authority.isEmpty() || found.filter(there -> !leaf.isOurs(there)).isPresent()) {
         X509Certificate there =
-            found.orElseThrow(
-                () ->
-                    CertificatePair.bad(
-                        file,
-                        "does not exist"
-                            + (caProblem.isEmpty() ? "" : " and cannot be issued: " + caProblem)));
+            found.orElseThrow(() ->
+                CertificatePair.bad(
+                    file,
+                    "does not exist"
+                        + (caProblem.isEmpty() ? "" : " and cannot be issued: " + caProblem)));
         return watched(use, file, there, LEAF_NOTICE, now, "");
       }
       return issued(leaf, found, authority.get(), now);

@@ -92,14 +92,13 @@ final class ClientRegister implements ClientCertificates {
   List<String> warnings() {
     return views.stream()
         .filter(each -> !each.problem().isEmpty())
-        .map(
-            each ->
-                WARNING
-                    + each.name()
-                    + " "
-                    + each.problem()
-                    + "; renew it with e2d certs renew, or if nobody uses it: e2d certs forget "
-                    + each.id())
+        .map(each ->
+            WARNING
+                + each.name()
+                + " "
+                + each.problem()
+                + "; renew it with e2d certs renew, or if nobody uses it: e2d certs forget "
+                + each.id())
         .toList();
   }
 
@@ -245,15 +244,14 @@ final class ClientRegister implements ClientCertificates {
   private List<ClientCertificateView> kept() {
     return ofNode.get().stream()
         .filter(CertificateView::isForClient)
-        .map(
-            each ->
-                new ClientCertificateView(
-                    each.use().substring(CertificateView.CLIENT.length()),
-                    idOf(each),
-                    each.notAfter(),
-                    each.file(),
-                    false,
-                    each.problem()))
+        .map(each ->
+            new ClientCertificateView(
+                each.use().substring(CertificateView.CLIENT.length()),
+                idOf(each),
+                each.notAfter(),
+                each.file(),
+                false,
+                each.problem()))
         .toList();
   }
 
@@ -276,9 +274,8 @@ final class ClientRegister implements ClientCertificates {
         chain.get(0),
         Authorities.read(caCert)
             .signerOf(chain)
-            .orElseThrow(
-                () ->
-                    refusal(ErrorCode.BAD_USAGE, "the certificate is not from a CA in " + caCert)));
+            .orElseThrow(() ->
+                refusal(ErrorCode.BAD_USAGE, "the certificate is not from a CA in " + caCert)));
   }
 
   private Optional<ClientRecord> find(String id) {

@@ -101,10 +101,8 @@ final class KeptClient implements KeptCertificate {
   private PublicKey publicKey() throws E2dException {
     try {
       return PrivateKeyFile.publicKey(pair.key())
-          .orElseThrow(
-              () ->
-                  CertificatePair.bad(
-                      pair.key(), "is neither for ECDSA nor for RSA; move it away"));
+          .orElseThrow(() ->
+              CertificatePair.bad(pair.key(), "is neither for ECDSA nor for RSA; move it away"));
     } catch (IOException | GeneralSecurityException e) {
       throw CertificatePair.unreadable(pair.key(), e);
     }

@@ -119,16 +119,15 @@ final class SealHeader {
     return mine.stream()
         .filter(key -> key.isNamed(keyId))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnusableObjectException(
-                    ErrorCode.WRONG_KEY,
-                    object,
-                    "was encrypted with the key "
-                        + HexFormat.of().formatHex(keyId)
-                        + ", and caKey is the key "
-                        + mine.get(0).name()
-                        + "; set caKey to the CA key of the cluster that wrote it"));
+        .orElseThrow(() ->
+            new UnusableObjectException(
+                ErrorCode.WRONG_KEY,
+                object,
+                "was encrypted with the key "
+                    + HexFormat.of().formatHex(keyId)
+                    + ", and caKey is the key "
+                    + mine.get(0).name()
+                    + "; set caKey to the CA key of the cluster that wrote it"));
   }
 
   private void demandSize(String object) throws UnusableObjectException {

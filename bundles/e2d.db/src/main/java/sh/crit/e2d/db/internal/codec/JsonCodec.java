@@ -125,11 +125,10 @@ public final class JsonCodec implements DocumentCodec {
   private static String unescapeSurrogates(CharSequence json) {
     return ESCAPE
         .matcher(json)
-        .replaceAll(
-            escape ->
-                escape.group(1) == null
-                    ? "$0"
-                    : Character.toString(Integer.parseInt(escape.group(1), 16)));
+        .replaceAll(escape ->
+            escape.group(1) == null
+                ? "$0"
+                : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
   private static Map<String, Object> whole(JsonParser in) throws IOException {

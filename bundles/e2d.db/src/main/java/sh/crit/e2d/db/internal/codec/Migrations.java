@@ -106,17 +106,16 @@ record Migrations(TableModel model, Map<Integer, UnaryOperator<Map<String, Objec
 
   /** Refuses a misspelt name. What a row had before may stay, and is ignored. */
   private void mustKnow(Map<String, Object> row, Set<String> before, int version) {
-    row.forEach(
-        (name, value) -> {
-          if (value != null && !before.contains(name) && model.struct().field(name).isEmpty()) {
-            throw bad(
-                version,
-                "sets the field "
-                    + name
-                    + ", which the model lacks; use one of "
-                    + model.struct().fields().stream().map(FieldModel::name).toList());
-          }
-        });
+    row.forEach((name, value) -> {
+      if (value != null && !before.contains(name) && model.struct().field(name).isEmpty()) {
+        throw bad(
+            version,
+            "sets the field "
+                + name
+                + ", which the model lacks; use one of "
+                + model.struct().fields().stream().map(FieldModel::name).toList());
+      }
+    });
   }
 
   private E2dbException bad(int version, String what) {

@@ -173,11 +173,10 @@ public final class RowCodec {
     }
     return together
         .map(documents -> documents.stream().map(this::current).toList())
-        .orElseGet(
-            () ->
-                IntStream.range(0, rows.size())
-                    .mapToObj(i -> current(read(places.get(i), rows.get(i))))
-                    .toList());
+        .orElseGet(() ->
+            IntStream.range(0, rows.size())
+                .mapToObj(i -> current(read(places.get(i), rows.get(i))))
+                .toList());
   }
 
   private Map<String, Object> current(Map<String, Object> document) {

@@ -136,24 +136,22 @@ final class ChannelSelector implements AutoCloseable {
   private static MemberUrl url(String endpoint) {
     return MemberUrl.parse(endpoint)
         .or(() -> MemberUrl.parse(endpoint.replaceFirst("/?$", USUAL_PORT)))
-        .orElseThrow(
-            () ->
-                new E2dbException(
-                    Reason.BAD_CONFIGURATION,
-                    "E2dbConfig.endpoints",
-                    "'" + endpoint + "' is not a client URL; use the form http://10.0.2.15:2379"));
+        .orElseThrow(() ->
+            new E2dbException(
+                Reason.BAD_CONFIGURATION,
+                "E2dbConfig.endpoints",
+                "'" + endpoint + "' is not a client URL; use the form http://10.0.2.15:2379"));
   }
 
   private static SslContext tls(E2dbConfig config) {
     E2dbConfig.Tls files =
         config
             .tls()
-            .orElseThrow(
-                () ->
-                    new E2dbException(
-                        Reason.BAD_CONFIGURATION,
-                        "E2dbConfig.tls",
-                        "is missing, but an endpoint begins with https; specify the CA certificate file"));
+            .orElseThrow(() ->
+                new E2dbException(
+                    Reason.BAD_CONFIGURATION,
+                    "E2dbConfig.tls",
+                    "is missing, but an endpoint begins with https; specify the CA certificate file"));
     try {
       SslContextBuilder builder =
           GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)

@@ -115,9 +115,8 @@ public final class Etcd implements AutoCloseable {
 
   /** Reads a range. */
   public RangeResponse range(RangeRequest request) {
-    return read(
-        (channel, millis) ->
-            connection.track(() -> kv(channel, millis).range(request), RangeResponse::getHeader));
+    return read((channel, millis) ->
+        connection.track(() -> kv(channel, millis).range(request), RangeResponse::getHeader));
   }
 
   /**
@@ -158,12 +157,11 @@ public final class Etcd implements AutoCloseable {
 
   /** Does the same, and runs a precondition before each attempt. */
   public TxnResponse repeatable(TxnRequest request, Runnable precondition) {
-    return read(
-        (channel, millis) -> {
-          connection.renewUnlessConnected(channel);
-          precondition.run();
-          return txn(channel, millis, request);
-        });
+    return read((channel, millis) -> {
+      connection.renewUnlessConnected(channel);
+      precondition.run();
+      return txn(channel, millis, request);
+    });
   }
 
   /**
@@ -216,20 +214,18 @@ public final class Etcd implements AutoCloseable {
 
   /** Grants a lease of this many seconds, or of more if etcd says so. */
   public LeaseGrantResponse grant(long seconds) {
-    return read(
-        (channel, millis) ->
-            LeaseGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()));
+    return read((channel, millis) ->
+        LeaseGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()));
   }
 
   /** Returns the remaining whole seconds of a lease, which are -1 if it does not exist. */
   public LeaseTimeToLiveResponse timeToLive(long lease) {
-    return read(
-        (channel, millis) ->
-            LeaseGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
-                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()));
+    return read((channel, millis) ->
+        LeaseGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(millis, TimeUnit.MILLISECONDS)
+            .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(lease).build()));
   }
 
   /** Revokes a lease, which deletes its keys. */
@@ -311,10 +307,9 @@ public final class Etcd implements AutoCloseable {
 
   private static void throwIfRefused(StatusRuntimeException failure) {
     CallFailures.refusal(failure)
-        .ifPresent(
-            refusal -> {
-              throw refusal;
-            });
+        .ifPresent(refusal -> {
+          throw refusal;
+        });
   }
 
   private static E2dbException closed(Throwable cause) {

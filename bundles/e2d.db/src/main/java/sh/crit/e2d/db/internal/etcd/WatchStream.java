@@ -115,11 +115,10 @@ public final class WatchStream implements AutoCloseable {
 
   private StreamBrokenException asException(StatusException failure) {
     CallFailures.refusal(failure.getStatus().asRuntimeException())
-        .ifPresent(
-            refusal -> {
-              close();
-              throw refusal;
-            });
+        .ifPresent(refusal -> {
+          close();
+          throw refusal;
+        });
     return new StreamBrokenException(failure);
   }
 

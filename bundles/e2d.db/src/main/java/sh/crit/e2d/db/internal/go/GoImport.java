@@ -132,11 +132,8 @@ public final class GoImport {
 
   private Map<?, ?> open(Map<?, ?> values) {
     Map<Object, Object> open = new LinkedHashMap<>(values);
-    open.replaceAll(
-        (name, value) ->
-            value instanceof byte[] bytes && isEncrypted(bytes)
-                ? opened(bytes, fieldKey())
-                : value);
+    open.replaceAll((name, value) ->
+        value instanceof byte[] bytes && isEncrypted(bytes) ? opened(bytes, fieldKey()) : value);
     return open;
   }
 
@@ -161,12 +158,11 @@ public final class GoImport {
   }
 
   private byte[] given(Optional<byte[]> key, String method) {
-    return key.orElseThrow(
-        () ->
-            new E2dbException(
-                Reason.WRONG_SECRET,
-                source.model(),
-                "is encrypted; pass the key to GoTable." + method));
+    return key.orElseThrow(() ->
+        new E2dbException(
+            Reason.WRONG_SECRET,
+            source.model(),
+            "is encrypted; pass the key to GoTable." + method));
   }
 
   private static byte[] hash(byte[] bytes) {

@@ -78,10 +78,8 @@ final class LockQueue {
       while (left > 0 && ticket.isKept()) {
         boolean gone =
             feed.next(Math.min(left, TimeUnit.SECONDS.toNanos(1)))
-                .filter(
-                    change ->
-                        change.events().stream()
-                            .anyMatch(event -> event.getType() == EventType.DELETE))
+                .filter(change ->
+                    change.events().stream().anyMatch(event -> event.getType() == EventType.DELETE))
                 .isPresent();
         if (gone) {
           return true;

@@ -177,17 +177,16 @@ sealed interface ContainerType extends ValueType {
     public Object toDocument(Object value) {
       Map<String, Object> stored = new LinkedHashMap<>();
       ((Map<?, ?>) value)
-          .forEach(
-              (key, element) -> {
-                if (key == null || element == null) {
-                  throw new IllegalArgumentException("a null in a map; remove it");
-                }
-                Object one = held.toDocument(element);
-                if (one == null) {
-                  throw new IllegalArgumentException("an empty Optional in a map; remove its key");
-                }
-                stored.put(Parts.wellFormed((String) key), one);
-              });
+          .forEach((key, element) -> {
+            if (key == null || element == null) {
+              throw new IllegalArgumentException("a null in a map; remove it");
+            }
+            Object one = held.toDocument(element);
+            if (one == null) {
+              throw new IllegalArgumentException("an empty Optional in a map; remove its key");
+            }
+            stored.put(Parts.wellFormed((String) key), one);
+          });
       return stored;
     }
 
@@ -201,13 +200,12 @@ sealed interface ContainerType extends ValueType {
     public Object complete(Object before, Object after, String place, Set<String> others) {
       Map<String, Object> whole = new LinkedHashMap<>();
       ((Map<?, ?>) after)
-          .forEach(
-              (key, element) -> {
-                Object former = ((Map<?, ?>) before).get(key);
-                whole.put(
-                    (String) key,
-                    former == null ? element : held.complete(former, element, place, others));
-              });
+          .forEach((key, element) -> {
+            Object former = ((Map<?, ?>) before).get(key);
+            whole.put(
+                (String) key,
+                former == null ? element : held.complete(former, element, place, others));
+          });
       return whole;
     }
 

@@ -55,17 +55,16 @@ public final class DescribedModel {
   private Struct struct(String prefix) {
     List<FieldModel> fields = new ArrayList<>();
     info.fields()
-        .forEach(
-            (path, type) -> {
-              String name = path.startsWith(prefix) ? path.substring(prefix.length()) : ".";
-              if (name.indexOf('.') < 0) {
-                boolean inKey = info.key().contains(path);
-                ValueType known = type(type, path);
-                fields.add(
-                    new FieldModel(
-                        name, null, inKey ? Scalars.inKey(known) : known, inKey, false, false));
-              }
-            });
+        .forEach((path, type) -> {
+          String name = path.startsWith(prefix) ? path.substring(prefix.length()) : ".";
+          if (name.indexOf('.') < 0) {
+            boolean inKey = info.key().contains(path);
+            ValueType known = type(type, path);
+            fields.add(
+                new FieldModel(
+                    name, null, inKey ? Scalars.inKey(known) : known, inKey, false, false));
+          }
+        });
     return new Struct(Map.class, null, List.copyOf(fields));
   }
 
@@ -84,12 +83,11 @@ public final class DescribedModel {
 
   private FieldPath path(String name) {
     return FieldPath.of(info.name(), struct, name)
-        .orElseThrow(
-            () ->
-                new E2dbException(
-                    Reason.BAD_DATA,
-                    info.name() + "." + name,
-                    "is used in the table's description, but not defined there; use a newer e2db"));
+        .orElseThrow(() ->
+            new E2dbException(
+                Reason.BAD_DATA,
+                info.name() + "." + name,
+                "is used in the table's description, but not defined there; use a newer e2db"));
   }
 
   private FieldPath indexed(String name) {
@@ -99,23 +97,22 @@ public final class DescribedModel {
   private List<IndexModel> indexes() {
     Map<String, IndexModel> indexes = new LinkedHashMap<>();
     info.indexes()
-        .forEach(
-            (name, of) -> {
-              Matcher index = INDEX.matcher(of);
-              if (index.matches()) {
-                List<String> fields = List.of(index.group(2).split(",", -1));
-                boolean known = fields.stream().allMatch(f -> path(f).scalar().isPresent());
-                if (known) {
-                  indexes.put(
+        .forEach((name, of) -> {
+          Matcher index = INDEX.matcher(of);
+          if (index.matches()) {
+            List<String> fields = List.of(index.group(2).split(",", -1));
+            boolean known = fields.stream().allMatch(f -> path(f).scalar().isPresent());
+            if (known) {
+              indexes.put(
+                  name,
+                  new IndexModel(
                       name,
-                      new IndexModel(
-                          name,
-                          index.group(1).equals("unique"),
-                          fields.stream().map(this::indexed).toList(),
-                          index.group(3) == null ? Index.Holds.ROW : Index.Holds.KEY));
-                }
-              }
-            });
+                      index.group(1).equals("unique"),
+                      fields.stream().map(this::indexed).toList(),
+                      index.group(3) == null ? Index.Holds.ROW : Index.Holds.KEY));
+            }
+          }
+        });
     return List.copyOf(indexes.values());
   }
 }

@@ -114,11 +114,10 @@ public final class ModelReader {
     Optional<FieldModel> numbered = number(Increment.class);
     numbered
         .filter(field -> !field.field().isAnnotationPresent(Id.class))
-        .ifPresent(
-            field -> {
-              throw bad(
-                  field, "has @Increment, but no @Id; only primary keys can be numbered: add @Id");
-            });
+        .ifPresent(field -> {
+          throw bad(
+              field, "has @Increment, but no @Id; only primary keys can be numbered: add @Id");
+        });
     return numbered;
   }
 
@@ -126,23 +125,21 @@ public final class ModelReader {
     Optional<FieldModel> counted = number(Version.class);
     counted
         .filter(field -> field.encrypted() || field.field().isAnnotationPresent(Id.class))
-        .ifPresent(
-            field -> {
-              throw bad(field, "counts changes, and can be neither @Id nor @Encrypted");
-            });
+        .ifPresent(field -> {
+          throw bad(field, "counts changes, and can be neither @Id nor @Encrypted");
+        });
     return counted;
   }
 
   private Optional<FieldModel> expires() {
     Optional<FieldModel> time = only(Expires.class, Set.of(Instant.class), "an Instant");
     time.filter(field -> field.encrypted() || type.isAnnotationPresent(Encrypted.class))
-        .ifPresent(
-            field -> {
-              throw bad(
-                  field,
-                  "has @Expires, but is encrypted, so that rows cannot be found by their time;"
-                      + " remove one of the annotations");
-            });
+        .ifPresent(field -> {
+          throw bad(
+              field,
+              "has @Expires, but is encrypted, so that rows cannot be found by their time;"
+                  + " remove one of the annotations");
+        });
     return time;
   }
 
@@ -184,10 +181,8 @@ public final class ModelReader {
     // One with more fields lacks rows, or has them in another order.
     expires()
         .map(FieldModel::name)
-        .filter(
-            time ->
-                found.stream()
-                    .noneMatch(i -> i.fields().stream().allMatch(f -> f.name().equals(time))))
+        .filter(time ->
+            found.stream().noneMatch(i -> i.fields().stream().allMatch(f -> f.name().equals(time))))
         .ifPresent(time -> found.add(index("", false, List.of(time), Index.Holds.KEY)));
     Set<String> names = new HashSet<>();
     for (IndexModel index : found) {
@@ -303,14 +298,13 @@ public final class ModelReader {
     for (String field : fields) {
       FieldPath path =
           FieldPath.of(type.getSimpleName(), struct, field)
-              .orElseThrow(
-                  () ->
-                      TypeReader.bad(
-                          type,
-                          field,
-                          "an index refers to this field, which does not exist or is in a collection;"
-                              + " the fields are "
-                              + struct.fields().stream().map(FieldModel::name).toList()));
+              .orElseThrow(() ->
+                  TypeReader.bad(
+                      type,
+                      field,
+                      "an index refers to this field, which does not exist or is in a collection;"
+                          + " the fields are "
+                          + struct.fields().stream().map(FieldModel::name).toList()));
       if (path.scalar().isEmpty()) {
         throw TypeReader.bad(
             type,

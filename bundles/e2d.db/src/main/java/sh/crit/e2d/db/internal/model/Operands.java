@@ -28,16 +28,15 @@ public final class Operands {
     Scalar scalar =
         field
             .scalar()
-            .orElseThrow(
-                () ->
-                    bad(
-                        table,
-                        field,
-                        "is "
-                            + field.leaf().describe()
-                            + (field.collection()
-                                ? ", whose elements cannot be compared; filter the rows yourself"
-                                : " and has no order; use one of its fields")));
+            .orElseThrow(() ->
+                bad(
+                    table,
+                    field,
+                    "is "
+                        + field.leaf().describe()
+                        + (field.collection()
+                            ? ", whose elements cannot be compared; filter the rows yourself"
+                            : " and has no order; use one of its fields")));
     boolean hidden = field.encrypted() || table.encrypted();
     try {
       // As it would be stored, which also refuses what cannot be stored.

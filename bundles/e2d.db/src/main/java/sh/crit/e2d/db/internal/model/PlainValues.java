@@ -112,11 +112,10 @@ public final class PlainValues {
     if (type instanceof ContainerType.OfMap map) {
       Map<String, Object> elements = new LinkedHashMap<>();
       ((Map<?, ?>) value)
-          .forEach(
-              (key, element) ->
-                  elements.put(
-                      key instanceof Number ? key.toString() : (String) key,
-                      stored(map.held(), element)));
+          .forEach((key, element) ->
+              elements.put(
+                  key instanceof Number ? key.toString() : (String) key,
+                  stored(map.held(), element)));
       return elements;
     }
     return type instanceof Struct struct
@@ -176,9 +175,8 @@ public final class PlainValues {
       default ->
           // Two of them must not become the same text, which may be a key.
           Parts.ofUtf8(bytes)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException("they are not UTF-8; make the field a byte[]"));
+              .orElseThrow(() ->
+                  new IllegalArgumentException("they are not UTF-8; make the field a byte[]"));
     };
   }
 
@@ -209,14 +207,11 @@ public final class PlainValues {
   public static List<String> unknown(Struct type, Map<?, ?> values) {
     return values.keySet().stream()
         .map(String.class::cast)
-        .filter(
-            name -> {
-              Optional<FieldModel> same =
-                  type.fields().stream()
-                      .filter(f -> plain(f.name()).equals(plain(name)))
-                      .findFirst();
-              return same.isEmpty();
-            })
+        .filter(name -> {
+          Optional<FieldModel> same =
+              type.fields().stream().filter(f -> plain(f.name()).equals(plain(name))).findFirst();
+          return same.isEmpty();
+        })
         .toList();
   }
 }

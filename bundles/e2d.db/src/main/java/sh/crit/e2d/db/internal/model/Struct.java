@@ -76,17 +76,15 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
     Map<String, Object> whole = new LinkedHashMap<>();
     ((Map<?, ?>) after).forEach((name, value) -> whole.put((String) name, value));
     ((Map<?, ?>) before)
-        .forEach(
-            (key, former) -> {
-              String name = (String) key;
-              if (others.contains(place + name)) {
-                whole.put(name, former);
-              } else if (whole.containsKey(name)) {
-                ValueType type = field(name).orElseThrow().type();
-                whole.compute(
-                    name, (n, now) -> type.complete(former, now, place + name + ".", others));
-              }
-            });
+        .forEach((key, former) -> {
+          String name = (String) key;
+          if (others.contains(place + name)) {
+            whole.put(name, former);
+          } else if (whole.containsKey(name)) {
+            ValueType type = field(name).orElseThrow().type();
+            whole.compute(name, (n, now) -> type.complete(former, now, place + name + ".", others));
+          }
+        });
     return whole;
   }
 
@@ -181,11 +179,10 @@ public record Struct(Class<?> java, Constructor<?> maker, List<FieldModel> field
   public boolean isImmutable(Object value) {
     return java.isRecord()
         && fields.stream()
-            .allMatch(
-                field -> {
-                  Object held = field.get(value);
-                  return held == null || field.type().isImmutable(held);
-                });
+            .allMatch(field -> {
+              Object held = field.get(value);
+              return held == null || field.type().isImmutable(held);
+            });
   }
 
   @Override

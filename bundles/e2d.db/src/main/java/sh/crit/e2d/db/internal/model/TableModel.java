@@ -123,13 +123,12 @@ public record TableModel(
    */
   public FieldPath path(String path) {
     return FieldPath.of(typeName(), struct, path)
-        .orElseThrow(
-            () ->
-                new E2dbException(
-                    Reason.BAD_QUERY,
-                    typeName() + "." + path,
-                    "there is no such field; the fields are "
-                        + struct.fields().stream().map(FieldModel::name).toList()));
+        .orElseThrow(() ->
+            new E2dbException(
+                Reason.BAD_QUERY,
+                typeName() + "." + path,
+                "there is no such field; the fields are "
+                    + struct.fields().stream().map(FieldModel::name).toList()));
   }
 
   /**

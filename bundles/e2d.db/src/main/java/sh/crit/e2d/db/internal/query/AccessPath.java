@@ -46,12 +46,11 @@ record AccessPath(Optional<IndexModel> index, List<KeyRange> ranges, IndexGaps g
   AccessPath after(ByteString place, boolean reverse) {
     List<KeyRange> left =
         ranges.stream()
-            .map(
-                range ->
-                    range.and(
-                        reverse
-                            ? new KeyRange(ByteString.EMPTY, place)
-                            : new KeyRange(KeyBytes.after(place), range.to())))
+            .map(range ->
+                range.and(
+                    reverse
+                        ? new KeyRange(ByteString.EMPTY, place)
+                        : new KeyRange(KeyBytes.after(place), range.to())))
             .filter(range -> !range.isEmpty())
             .toList();
     // The first page has found no gaps at this revision.

@@ -75,12 +75,11 @@ final class Candidate {
     Comparison wanted = field.collection() ? Comparison.CONTAINS : Comparison.EQ;
     Optional<BoundFilter.Compare> term =
         of(field, terms).filter(one -> one.comparison() == wanted).findFirst();
-    term.ifPresent(
-        found -> {
-          used.add(found);
-          noteNulls(field, List.of(found));
-          equal.add(hidden(field, found.parts().get(0)));
-        });
+    term.ifPresent(found -> {
+      used.add(found);
+      noteNulls(field, List.of(found));
+      equal.add(hidden(field, found.parts().get(0)));
+    });
     return term.isPresent();
   }
 

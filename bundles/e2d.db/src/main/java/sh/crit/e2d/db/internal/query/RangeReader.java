@@ -166,10 +166,8 @@ final class RangeReader implements Iterator<List<KeyValue>> {
     List<SubRange> now = new ArrayList<>();
     passed
         .descendingIterator()
-        .forEachRemaining(
-            one ->
-                now.addAll(
-                    one.isRead() || !answers.hasNext() ? List.of(one) : split(answers.next())));
+        .forEachRemaining(one ->
+            now.addAll(one.isRead() || !answers.hasNext() ? List.of(one) : split(answers.next())));
     for (int i = now.size() - 1; i >= 0; i--) {
       ahead.push(now.get(i));
     }

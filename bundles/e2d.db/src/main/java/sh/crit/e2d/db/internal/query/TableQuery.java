@@ -161,12 +161,11 @@ public final class TableQuery<T> implements Query<T> {
 
   @Override
   public long delete() {
-    return scope.write(
-        attempt -> {
-          List<Row> rows = on(attempt).rows().toList();
-          rows.forEach(row -> attempt.delete(table, row));
-          return (long) rows.size();
-        });
+    return scope.write(attempt -> {
+      List<Row> rows = on(attempt).rows().toList();
+      rows.forEach(row -> attempt.delete(table, row));
+      return (long) rows.size();
+    });
   }
 
   @Override
@@ -201,11 +200,10 @@ public final class TableQuery<T> implements Query<T> {
     LongAdder checksum = new LongAdder();
     on(reader)
         .rows()
-        .forEach(
-            row -> {
-              checksum.add(QueryWatch.checksumOf(row.document()));
-              rows.add(object(row));
-            });
+        .forEach(row -> {
+          checksum.add(QueryWatch.checksumOf(row.document()));
+          rows.add(object(row));
+        });
     if (reader.revision() == 0) {
       // A query that no row can match needs no read.
       reader.keys(table, List.of(table.removals()));

@@ -98,10 +98,8 @@ final class NewFieldWarnings {
   private long add(List<KeyValue> rows, Map<String, FieldUsage> usage) {
     for (KeyValue row : rows) {
       Map<String, Object> document = codec.decode(row.getValue());
-      usage.forEach(
-          (path, field) ->
-              field.add(
-                  row.getCreateRevision(), StoredValues.present(model.struct(), document, path)));
+      usage.forEach((path, field) ->
+          field.add(row.getCreateRevision(), StoredValues.present(model.struct(), document, path)));
     }
     return rows.size();
   }

@@ -163,11 +163,10 @@ final class Repair {
     // An entry of another row is a conflict only if that row still has the value.
     Optional<ByteString> holder =
         Optional.ofNullable(claimed.get(place))
-            .or(
-                () ->
-                    entry
-                        .filter(there -> !table.owner(there.getValue()).equals(key))
-                        .flatMap(there -> attempt.holder(table, there)));
+            .or(() ->
+                entry
+                    .filter(there -> !table.owner(there.getValue()).equals(key))
+                    .flatMap(there -> attempt.holder(table, there)));
     if (holder.isEmpty()) {
       claimed.put(place, key);
       return true;

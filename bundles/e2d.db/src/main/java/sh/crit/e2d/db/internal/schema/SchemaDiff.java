@@ -62,34 +62,32 @@ final class SchemaDiff {
   private void fields() {
     stored
         .fields()
-        .forEach(
-            (name, type) -> {
-              String now = model.fields().get(name);
-              if (now == null) {
-                // It may have another name now, and its values would be lost.
-                migration.add("field " + name + " (" + type + ") is in etcd only");
-              } else if (!now.equals(type)) {
-                boolean wider = wider(type, now);
-                (wider ? version : migration)
-                    .add("field " + name + " is " + type + " in etcd, " + now + " in the model");
-              } else if (model.required().contains(name)
-                  && !stored.required().contains(name)
-                  && !stored.key().contains(name)) {
-                migration.add("field " + name + " is required in the model only");
-              } else if (stored.required().contains(name) && !model.required().contains(name)) {
-                additions.add("field " + name + " is no longer required");
-              }
-            });
+        .forEach((name, type) -> {
+          String now = model.fields().get(name);
+          if (now == null) {
+            // It may have another name now, and its values would be lost.
+            migration.add("field " + name + " (" + type + ") is in etcd only");
+          } else if (!now.equals(type)) {
+            boolean wider = wider(type, now);
+            (wider ? version : migration)
+                .add("field " + name + " is " + type + " in etcd, " + now + " in the model");
+          } else if (model.required().contains(name)
+              && !stored.required().contains(name)
+              && !stored.key().contains(name)) {
+            migration.add("field " + name + " is required in the model only");
+          } else if (stored.required().contains(name) && !model.required().contains(name)) {
+            additions.add("field " + name + " is no longer required");
+          }
+        });
     model
         .fields()
-        .forEach(
-            (name, type) -> {
-              if (!stored.fields().containsKey(name)) {
-                boolean must = model.required().contains(name) && isOfOldObjects(name);
-                (must ? migration : additions)
-                    .add("field " + name + " (" + type + ") is in the model only");
-              }
-            });
+        .forEach((name, type) -> {
+          if (!stored.fields().containsKey(name)) {
+            boolean must = model.required().contains(name) && isOfOldObjects(name);
+            (must ? migration : additions)
+                .add("field " + name + " (" + type + ") is in the model only");
+          }
+        });
   }
 
   /**
@@ -110,25 +108,23 @@ final class SchemaDiff {
   private void indexes() {
     stored
         .indexes()
-        .forEach(
-            (name, of) -> {
-              if (!Objects.equals(of, model.indexes().get(name))) {
-                String now = model.indexes().getOrDefault(name, "gone");
-                version.add("index " + name + " is " + of + " in etcd, " + now + " in the model");
-                oldIndexes.add(Description.place(name, of));
-              }
-            });
+        .forEach((name, of) -> {
+          if (!Objects.equals(of, model.indexes().get(name))) {
+            String now = model.indexes().getOrDefault(name, "gone");
+            version.add("index " + name + " is " + of + " in etcd, " + now + " in the model");
+            oldIndexes.add(Description.place(name, of));
+          }
+        });
     model
         .indexes()
-        .forEach(
-            (name, of) -> {
-              if (!Objects.equals(of, stored.indexes().get(name))) {
-                newIndexes.add(name);
-                if (!stored.indexes().containsKey(name)) {
-                  additions.add("index " + name + " is in the model only");
-                }
-              }
-            });
+        .forEach((name, of) -> {
+          if (!Objects.equals(of, stored.indexes().get(name))) {
+            newIndexes.add(name);
+            if (!stored.indexes().containsKey(name)) {
+              additions.add("index " + name + " is in the model only");
+            }
+          }
+        });
   }
 
   List<String> impossible() {

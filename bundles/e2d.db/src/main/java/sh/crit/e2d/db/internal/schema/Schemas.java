@@ -121,13 +121,12 @@ public final class Schemas {
     return read(table)
         .filter(stored -> !stored.description().dropped())
         .map(stored -> stored.description().described(stored.revision()))
-        .orElseThrow(
-            () ->
-                new E2dbException(
-                    Reason.BAD_QUERY,
-                    table,
-                    "there is no such table; the tables are "
-                        + tables().stream().map(TableInfo::name).toList()));
+        .orElseThrow(() ->
+            new E2dbException(
+                Reason.BAD_QUERY,
+                table,
+                "there is no such table; the tables are "
+                    + tables().stream().map(TableInfo::name).toList()));
   }
 
   /** Returns the existing tables. */
@@ -136,14 +135,13 @@ public final class Schemas {
     List<TableInfo> tables = new ArrayList<>();
     etcd.range(RangeRequest.newBuilder().setKey(prefix).setRangeEnd(KeyBytes.endOf(prefix)).build())
         .getKvsList()
-        .forEach(
-            kv -> {
-              String name = kv.getKey().substring(prefix.size()).toStringUtf8();
-              Description description = Description.decode(name, kv.getValue());
-              if (!description.dropped()) {
-                tables.add(description.info());
-              }
-            });
+        .forEach(kv -> {
+          String name = kv.getKey().substring(prefix.size()).toStringUtf8();
+          Description description = Description.decode(name, kv.getValue());
+          if (!description.dropped()) {
+            tables.add(description.info());
+          }
+        });
     return tables;
   }
 

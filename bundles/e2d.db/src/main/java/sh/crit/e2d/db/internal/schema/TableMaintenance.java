@@ -160,11 +160,10 @@ public final class TableMaintenance {
       return;
     }
     unlessRestored(table, since)
-        .ifPresent(
-            at ->
-                at.description()
-                    .reached(begun, key.toStringUtf8())
-                    .ifPresent(next -> schemas.write(next, at.revision(), pass::verify)));
+        .ifPresent(at ->
+            at.description()
+                .reached(begun, key.toStringUtf8())
+                .ifPresent(next -> schemas.write(next, at.revision(), pass::verify)));
   }
 
   /**
@@ -216,10 +215,9 @@ public final class TableMaintenance {
       dryRun(next);
     } else {
       new UniqueValues(etcd, next, own)
-          .repeated(
-              (place, rows) -> {
-                throw Repair.notUnique(next, place, rows.get(0), rows.get(1));
-              });
+          .repeated((place, rows) -> {
+            throw Repair.notUnique(next, place, rows.get(0), rows.get(1));
+          });
     }
   }
 

@@ -55,12 +55,11 @@ final class Commit {
   private void guard(Attempt.Guard guard) {
     compares.add(Requests.madeAt(guard.key(), guard.born()));
     failure.add(Requests.getKeyOnly(guard.key()));
-    verdicts.add(
-        found -> {
-          if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != guard.born()) {
-            throw guard.broken();
-          }
-        });
+    verdicts.add(found -> {
+      if (found.getKvsCount() == 0 || found.getKvs(0).getCreateRevision() != guard.born()) {
+        throw guard.broken();
+      }
+    });
   }
 
   private void table(OpenTable table) {

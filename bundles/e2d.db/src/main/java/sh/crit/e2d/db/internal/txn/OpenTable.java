@@ -289,10 +289,9 @@ public final class OpenTable {
     Set<ByteString> places = new LinkedHashSet<>();
     if (document != null) {
       newUnique(at)
-          .forEach(
-              index ->
-                  secrets(at, index)
-                      .forEach(secret -> places.addAll(places(index, secret, key, document))));
+          .forEach(index ->
+              secrets(at, index)
+                  .forEach(secret -> places.addAll(places(index, secret, key, document))));
     }
     return places;
   }

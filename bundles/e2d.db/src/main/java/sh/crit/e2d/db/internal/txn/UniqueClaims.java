@@ -68,14 +68,13 @@ final class UniqueClaims {
   }
 
   private void checkOwners() {
-    changes.forEach(
-        (key, change) -> {
-          Set<ByteString> before = table.newUnique(state, key, change.before());
-          table
-              .newUnique(state, key, change.after())
-              .forEach(place -> places.merge(place, !before.contains(place), Boolean::logicalOr));
-          before.forEach(place -> places.putIfAbsent(place, false));
-        });
+    changes.forEach((key, change) -> {
+      Set<ByteString> before = table.newUnique(state, key, change.before());
+      table
+          .newUnique(state, key, change.after())
+          .forEach(place -> places.merge(place, !before.contains(place), Boolean::logicalOr));
+      before.forEach(place -> places.putIfAbsent(place, false));
+    });
     List<ByteString> all = new ArrayList<>(places.keySet());
     known.addAll(all);
     List<Optional<KeyValue>> found = attempt.peek(table, all);
@@ -122,11 +121,10 @@ final class UniqueClaims {
         attempt.ranges(
             table,
             taken.stream()
-                .map(
-                    place ->
-                        RangeRequest.newBuilder()
-                            .setKey(KeyBytes.after(place))
-                            .setRangeEnd(KeyBytes.endOf(place)))
+                .map(place ->
+                    RangeRequest.newBuilder()
+                        .setKey(KeyBytes.after(place))
+                        .setRangeEnd(KeyBytes.endOf(place)))
                 .toList());
     for (int i = 0; i < taken.size(); i++) {
       ByteString place = taken.get(i);
@@ -183,9 +181,8 @@ final class UniqueClaims {
     }
     List<String> indexes =
         state.leftToOthers().stream()
-            .filter(
-                index ->
-                    overflow.keySet().stream().anyMatch(key -> key.startsWith(table.index(index))))
+            .filter(index ->
+                overflow.keySet().stream().anyMatch(key -> key.startsWith(table.index(index))))
             .map(IndexModel::name)
             .toList();
     Map<ByteString, ByteString> puts = new LinkedHashMap<>(overflow);

@@ -122,14 +122,12 @@ public final class UniqueValues {
         .filter(i -> (known[i] & HASH) == (known[i - 1] & HASH))
         .mapToLong(i -> known[i] & HASH)
         .distinct()
-        .forEach(
-            hash ->
-                rowsWith(hash)
-                    .forEach(
-                        (place, rows) -> {
-                          if (rows.size() > 1) {
-                            work.accept(place, rows);
-                          }
-                        }));
+        .forEach(hash ->
+            rowsWith(hash)
+                .forEach((place, rows) -> {
+                  if (rows.size() > 1) {
+                    work.accept(place, rows);
+                  }
+                }));
   }
 }

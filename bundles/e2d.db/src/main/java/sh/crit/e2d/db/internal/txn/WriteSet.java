@@ -162,31 +162,28 @@ final class WriteSet {
     changes.forEach((key, change) -> one(key, change, sum));
     // One row may take the value that another one gives up.
     free.addAll(gone);
-    raw.forEach(
-        (key, value) -> {
-          if (value == null) {
-            gone.add(key);
-          }
-        });
+    raw.forEach((key, value) -> {
+      if (value == null) {
+        gone.add(key);
+      }
+    });
     gone.removeAll(puts.keySet());
     List<ByteString> absent = new ArrayList<>();
-    changes.forEach(
-        (key, change) -> {
-          if (change.inserted()) {
-            absent.add(table.row(key));
-          }
-        });
+    changes.forEach((key, change) -> {
+      if (change.inserted()) {
+        absent.add(table.row(key));
+      }
+    });
     for (ByteString put : puts.keySet()) {
       if (table.isUnique(put) && !free.contains(put)) {
         absent.add(put);
       }
     }
-    raw.forEach(
-        (key, value) -> {
-          if (value != null) {
-            puts.put(key, value);
-          }
-        });
+    raw.forEach((key, value) -> {
+      if (value != null) {
+        puts.put(key, value);
+      }
+    });
     puts.putAll(claims.recordsOfDuplicates());
     return new Effects(puts, gone, absent);
   }
@@ -207,27 +204,26 @@ final class WriteSet {
     ByteString bytes = table.codec().encode(state.writing(), key, change.after());
     sum.puts().put(table.row(key), bytes);
     Map<ByteString, ByteString> after = table.entries(state, key, change.after(), bytes);
-    after.forEach(
-        (entry, value) -> {
-          if (sum.claims().isAllowedDuplicate(entry, key, sum.claimed())) {
-            sum.claims().omit(entry, key);
-            return;
-          }
-          boolean ours = before.containsKey(entry);
-          if (ours) {
-            sum.free().add(entry);
-          }
-          if (!sum.claimed().add(entry)) {
-            throw new E2dbException(
-                Reason.NOT_UNIQUE,
-                table.subject(entry),
-                "two rows of one transaction have the same unique value; change one of them");
-          }
-          // An entry that only has the key is unchanged.
-          if (!(ours && value.equals(key))) {
-            sum.puts().put(entry, value);
-          }
-        });
+    after.forEach((entry, value) -> {
+      if (sum.claims().isAllowedDuplicate(entry, key, sum.claimed())) {
+        sum.claims().omit(entry, key);
+        return;
+      }
+      boolean ours = before.containsKey(entry);
+      if (ours) {
+        sum.free().add(entry);
+      }
+      if (!sum.claimed().add(entry)) {
+        throw new E2dbException(
+            Reason.NOT_UNIQUE,
+            table.subject(entry),
+            "two rows of one transaction have the same unique value; change one of them");
+      }
+      // An entry that only has the key is unchanged.
+      if (!(ours && value.equals(key))) {
+        sum.puts().put(entry, value);
+      }
+    });
     before.keySet().stream().filter(entry -> !after.containsKey(entry)).forEach(sum.gone()::add);
   }
 

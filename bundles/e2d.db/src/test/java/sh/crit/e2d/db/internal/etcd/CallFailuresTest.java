@@ -18,14 +18,13 @@ class CallFailuresTest {
             new NoRouteToHostException("No route to host"), true,
             new UnknownHostException("nowhere"), true,
             new IOException("Connection reset by peer"), false)
-        .forEach(
-            (cause, unsent) ->
-                assertEquals(
-                    unsent,
-                    CallFailures.unsent(
-                        Status.UNAVAILABLE
-                            .withCause(new IllegalStateException("no channel", cause))
-                            .asRuntimeException()),
-                    cause::toString));
+        .forEach((cause, unsent) ->
+            assertEquals(
+                unsent,
+                CallFailures.unsent(
+                    Status.UNAVAILABLE
+                        .withCause(new IllegalStateException("no channel", cause))
+                        .asRuntimeException()),
+                cause::toString));
   }
 }

@@ -25,10 +25,9 @@ class LockRenewerTest {
   void aPermanentErrorIsTheReason() {
     assertEquals(
         "its lease cannot be renewed: java.lang.NoClassDefFoundError: Missing",
-        lossWith(
-            timeout -> {
-              throw new NoClassDefFoundError("Missing");
-            }));
+        lossWith(timeout -> {
+          throw new NoClassDefFoundError("Missing");
+        }));
   }
 
   @Test
@@ -36,13 +35,12 @@ class LockRenewerTest {
     AtomicInteger attempts = new AtomicInteger();
     assertEquals(
         "its lease has expired, or its key was deleted",
-        lossWith(
-            timeout -> {
-              if (attempts.incrementAndGet() == 1) {
-                throw new OutOfMemoryError();
-              }
-              return 0;
-            }));
+        lossWith(timeout -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new OutOfMemoryError();
+          }
+          return 0;
+        }));
   }
 
   @Test
@@ -51,11 +49,10 @@ class LockRenewerTest {
     try {
       assertEquals(
           "etcd has not answered for 4 s",
-          lossWith(
-              timeout -> {
-                answer.await();
-                return 60;
-              }));
+          lossWith(timeout -> {
+            answer.await();
+            return 60;
+          }));
     } finally {
       answer.countDown();
     }
@@ -65,9 +62,8 @@ class LockRenewerTest {
   void anInterruptIsALoss() {
     assertEquals(
         "its thread was interrupted",
-        lossWith(
-            timeout -> {
-              throw new InterruptedException();
-            }));
+        lossWith(timeout -> {
+          throw new InterruptedException();
+        }));
   }
 }

@@ -230,13 +230,12 @@ final class AwsCalls implements AutoCloseable {
             .putHeader("Content-Length", Integer.toString(body.length))
             .build();
     SignedRequest signed =
-        signer.sign(
-            r ->
-                r.identity(credentials)
-                    .request(request)
-                    .payload(payload)
-                    .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service.signingName())
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, region));
+        signer.sign(r ->
+            r.identity(credentials)
+                .request(request)
+                .payload(payload)
+                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service.signingName())
+                .putProperty(AwsV4HttpSigner.REGION_NAME, region));
     return http()
         .prepareRequest(
             HttpExecuteRequest.builder()

@@ -126,13 +126,12 @@ record AwsErrors(ErrorCode code, String words, boolean isOfCredentials) {
       return date.map(text -> ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME))
           .map(theirs -> Duration.between(theirs.toInstant(), now))
           .filter(off -> off.abs().compareTo(TOLERATED) > 0)
-          .map(
-              off ->
-                  "; this machine's clock is "
-                      + off.abs().toMinutes()
-                      + " minutes "
-                      + (off.isNegative() ? "slow" : "fast")
-                      + ", set it (NTP)");
+          .map(off ->
+              "; this machine's clock is "
+                  + off.abs().toMinutes()
+                  + " minutes "
+                  + (off.isNegative() ? "slow" : "fast")
+                  + ", set it (NTP)");
     } catch (DateTimeException e) {
       return Optional.empty();
     }

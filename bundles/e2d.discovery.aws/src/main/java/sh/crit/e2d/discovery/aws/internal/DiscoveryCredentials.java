@@ -83,24 +83,21 @@ final class DiscoveryCredentials {
             SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE,
             "the web identity",
             WebIdentityTokenFileCredentialsProvider::create)
-        .or(
-            () ->
-                tried(
-                    ProfileFileSystemSetting.AWS_PROFILE,
-                    "the profile",
-                    ProfileCredentialsProvider::create))
-        .or(
-            () ->
-                tried(
-                    SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,
-                    "the container's role",
-                    () -> ContainerCredentialsProvider.builder().build()))
-        .or(
-            () ->
-                tried(
-                    SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI,
-                    "the container's role",
-                    () -> ContainerCredentialsProvider.builder().build()));
+        .or(() ->
+            tried(
+                ProfileFileSystemSetting.AWS_PROFILE,
+                "the profile",
+                ProfileCredentialsProvider::create))
+        .or(() ->
+            tried(
+                SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,
+                "the container's role",
+                () -> ContainerCredentialsProvider.builder().build()))
+        .or(() ->
+            tried(
+                SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI,
+                "the container's role",
+                () -> ContainerCredentialsProvider.builder().build()));
   }
 
   private interface Link<P> {

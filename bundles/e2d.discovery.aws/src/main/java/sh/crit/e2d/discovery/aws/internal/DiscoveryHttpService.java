@@ -20,14 +20,13 @@ public final class DiscoveryHttpService implements SdkHttpService {
   public DiscoveryHttpService() {}
 
   static SdkHttpClient client(Duration connect, Duration read) {
-    return UrlConnectionHttpClient.create(
-        uri -> {
-          try {
-            return Proxies.ofEnvironment().open(uri, connect, read);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return UrlConnectionHttpClient.create(uri -> {
+      try {
+        return Proxies.ofEnvironment().open(uri, connect, read);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Override

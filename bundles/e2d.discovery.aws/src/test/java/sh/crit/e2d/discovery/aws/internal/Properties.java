@@ -24,13 +24,12 @@ final class Properties implements AutoCloseable {
 
   @Override
   public void close() {
-    before.forEach(
-        (key, value) -> {
-          if (value.isEmpty()) {
-            System.clearProperty(key);
-          } else {
-            System.setProperty(key, value);
-          }
-        });
+    before.forEach((key, value) -> {
+      if (value.isEmpty()) {
+        System.clearProperty(key);
+      } else {
+        System.setProperty(key, value);
+      }
+    });
   }
 }

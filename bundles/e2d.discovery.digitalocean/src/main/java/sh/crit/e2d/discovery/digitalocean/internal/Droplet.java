@@ -90,12 +90,11 @@ record Droplet(
   private Optional<String> of(String type, boolean v4) {
     return Stream.ofNullable(v4 ? networks.v4() : networks.v6())
         .flatMap(List::stream)
-        .filter(
-            n ->
-                n != null
-                    && type.equals(n.type())
-                    && n.ip_address() != null
-                    && !n.ip_address().isBlank())
+        .filter(n ->
+            n != null
+                && type.equals(n.type())
+                && n.ip_address() != null
+                && !n.ip_address().isBlank())
         .map(Network::ip_address)
         .findFirst();
   }

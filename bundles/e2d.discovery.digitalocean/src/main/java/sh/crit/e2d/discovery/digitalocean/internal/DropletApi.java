@@ -184,14 +184,13 @@ final class DropletApi implements AutoCloseable {
     return TOKENS.stream()
         .filter(environment::containsKey)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.BAD_CONFIGURATION,
-                    OPERATION,
-                    TOKENS.get(0),
-                    "digitalocean/tags needs a token that may read droplets; set one of "
-                        + String.join(", ", TOKENS)));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.BAD_CONFIGURATION,
+                OPERATION,
+                TOKENS.get(0),
+                "digitalocean/tags needs a token that may read droplets; set one of "
+                    + String.join(", ", TOKENS)));
   }
 
   private HttpRequest request(String rest) throws E2dException {
@@ -235,13 +234,12 @@ final class DropletApi implements AutoCloseable {
         .header("retry-after")
         .filter(DropletApi::isNumber)
         .map(seconds -> "; try again in " + seconds + " s")
-        .or(
-            () ->
-                reply
-                    .header("ratelimit-reset")
-                    .filter(DropletApi::isNumber)
-                    .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)))
-                    .map(time -> "; try again at " + time))
+        .or(() ->
+            reply
+                .header("ratelimit-reset")
+                .filter(DropletApi::isNumber)
+                .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds)))
+                .map(time -> "; try again at " + time))
         .orElse("");
   }
 

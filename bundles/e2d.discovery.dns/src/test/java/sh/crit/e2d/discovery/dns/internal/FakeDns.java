@@ -82,16 +82,15 @@ final class FakeDns implements AutoCloseable {
 
   private Thread run(Loop loop) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                loop.run();
-              } catch (IOException closed) {
-                if (!udp.isClosed() && !tcp.isClosed()) {
-                  throw new IllegalStateException(closed);
-                }
-              }
-            });
+        new Thread(() -> {
+          try {
+            loop.run();
+          } catch (IOException closed) {
+            if (!udp.isClosed() && !tcp.isClosed()) {
+              throw new IllegalStateException(closed);
+            }
+          }
+        });
     thread.start();
     return thread;
   }

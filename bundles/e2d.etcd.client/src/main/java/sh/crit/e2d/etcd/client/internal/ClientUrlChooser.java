@@ -66,9 +66,8 @@ final class ClientUrlChooser {
     }
     return reading.with(
         reading.members().stream()
-            .map(
-                member ->
-                    member.withClientUrls(choose(member, probes.get(member)).stream().toList()))
+            .map(member ->
+                member.withClientUrls(choose(member, probes.get(member)).stream().toList()))
             .toList());
   }
 

@@ -20,17 +20,15 @@ record Endpoint(HostPort name, HostPort target, boolean tls) {
    */
   static Endpoint parse(String url) throws E2dException {
     return MemberUrl.parse(url)
-        .map(
-            parts -> {
-              HostPort name = new HostPort(parts.host(), parts.port());
-              return new Endpoint(name, name, parts.tls());
-            })
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.BAD_CONFIGURATION,
-                    "etcd.connect",
-                    url,
-                    "'" + url + "' is not a client URL; use the form http://10.0.2.15:2379"));
+        .map(parts -> {
+          HostPort name = new HostPort(parts.host(), parts.port());
+          return new Endpoint(name, name, parts.tls());
+        })
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.BAD_CONFIGURATION,
+                "etcd.connect",
+                url,
+                "'" + url + "' is not a client URL; use the form http://10.0.2.15:2379"));
   }
 }

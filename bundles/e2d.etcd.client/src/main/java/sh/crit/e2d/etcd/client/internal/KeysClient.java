@@ -70,10 +70,8 @@ final class KeysClient implements EtcdKeys {
         .getKvs()
         .stream()
         .findFirst()
-        .map(
-            kv ->
-                new Entry(
-                    key, Bytes.of(kv.getValue().getBytes()), kv.getLease(), kv.getModRevision()));
+        .map(kv ->
+            new Entry(key, Bytes.of(kv.getValue().getBytes()), kv.getLease(), kv.getModRevision()));
   }
 
   @Override

@@ -152,10 +152,9 @@ final class MemberCalls {
         .filter(member -> member.getId() == memberId)
         .findFirst()
         .map(MemberCalls::member)
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.NOT_FOUND, operation, url, url + ": the promoted member is gone"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.NOT_FOUND, operation, url, url + ": the promoted member is gone"));
   }
 
   void moveLeader(long memberId) throws E2dException {

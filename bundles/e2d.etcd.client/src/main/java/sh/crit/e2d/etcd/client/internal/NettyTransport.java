@@ -85,12 +85,11 @@ final class NettyTransport {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target(to, addresses))
             .eventLoopGroup(use == Use.SNAPSHOT ? bulkLoop : loop)
-            .channelFactory(
-                () -> {
-                  NioSocketChannel socket = new NioSocketChannel();
-                  sockets.accept(socket);
-                  return socket;
-                })
+            .channelFactory(() -> {
+              NioSocketChannel socket = new NioSocketChannel();
+              sockets.accept(socket);
+              return socket;
+            })
             .withOption(ChannelOption.ALLOCATOR, BUFFERS)
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -126,11 +125,8 @@ final class NettyTransport {
     Optional<SslContext> tls = to.tls() ? Optional.of(tls(pem)) : Optional.empty();
     NioSocketChannel socket = new NioSocketChannel(MemberSockets.connect(to.target(), deadline));
     socket.config().setAllocator(BUFFERS);
-    tls.ifPresent(
-        context ->
-            socket
-                .pipeline()
-                .addLast(context.newHandler(BUFFERS, to.name().host(), to.name().port())));
+    tls.ifPresent(context ->
+        socket.pipeline().addLast(context.newHandler(BUFFERS, to.name().host(), to.name().port())));
     Http2Settings settings = Http2Settings.defaultSettings().initialWindowSize(WINDOW);
     socket
         .pipeline()
@@ -177,10 +173,9 @@ final class NettyTransport {
       // only if the loop itself has scheduled it.
       EventLoop loop = socket.eventLoop();
       Promise<Void> turned = loop.newPromise();
-      loop.execute(
-          () -> {
-            var unused = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
-          });
+      loop.execute(() -> {
+        var unused = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
+      });
       turned.awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
       LOGGER.debug("the connection has ended with the event loop", e);

@@ -24,11 +24,10 @@ record OwnListener(HostPort advertised, HostPort listener) {
   static Optional<OwnListener> of(String advertisedUrl, String listenUrl) {
     return MemberUrl.parse(advertisedUrl)
         .map(url -> new HostPort(url.host(), url.port()))
-        .flatMap(
-            advertised ->
-                MemberUrl.parse(listenUrl)
-                    .map(url -> new HostPort(reachable(url.host()), url.port()))
-                    .map(listener -> new OwnListener(advertised, listener)));
+        .flatMap(advertised ->
+            MemberUrl.parse(listenUrl)
+                .map(url -> new HostPort(reachable(url.host()), url.port()))
+                .map(listener -> new OwnListener(advertised, listener)));
   }
 
   /** Returns the host at which this machine reaches a listener. */

@@ -76,21 +76,20 @@ public final class StreamedCall implements AutoCloseable {
    * @throws E2dException UNREACHABLE also at the regular end of the call
    */
   public int nextTag() throws E2dException {
-    return read(
-        in -> {
-          if (!inMessage) {
-            begin();
-          }
-          int tag = in.readTag();
-          if (tag == 0) {
-            if (in.getBytesUntilLimit() != 0) {
-              throw new EOFException();
-            }
-            in.popLimit(outerLimit);
-            inMessage = false;
-          }
-          return tag;
-        });
+    return read(in -> {
+      if (!inMessage) {
+        begin();
+      }
+      int tag = in.readTag();
+      if (tag == 0) {
+        if (in.getBytesUntilLimit() != 0) {
+          throw new EOFException();
+        }
+        in.popLimit(outerLimit);
+        inMessage = false;
+      }
+      return tag;
+    });
   }
 
   private void begin() throws IOException {

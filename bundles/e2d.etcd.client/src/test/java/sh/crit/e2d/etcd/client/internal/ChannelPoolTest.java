@@ -292,14 +292,13 @@ class ChannelPoolTest {
       member.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String cutOff = "http://127.0.0.1:" + member.getLocalPort();
       FutureTask<?> put =
-          new FutureTask<>(
-              () ->
-                  channels.call(
-                      "test",
-                      cutOff,
-                      Deadline.after(TIME),
-                      ErrorCode.UNREACHABLE,
-                      to -> to.await(jetcd -> jetcd.getKVClient().put(KEY, value))));
+          new FutureTask<>(() ->
+              channels.call(
+                  "test",
+                  cutOff,
+                  Deadline.after(TIME),
+                  ErrorCode.UNREACHABLE,
+                  to -> to.await(jetcd -> jetcd.getKVClient().put(KEY, value))));
       Thread caller = new Thread(put);
       caller.start();
       try (Socket connection = member.accept()) {
@@ -375,10 +374,8 @@ class ChannelPoolTest {
         .status(StatusRequest.getDefaultInstance());
     List<Thread> loops =
         Thread.getAllStackTraces().keySet().stream()
-            .filter(
-                thread ->
-                    !before.contains(thread)
-                        && thread.getName().matches("e2d-etcd-(client|bulk).*"))
+            .filter(thread ->
+                !before.contains(thread) && thread.getName().matches("e2d-etcd-(client|bulk).*"))
             .toList();
     assertEquals(2, loops.size());
 

@@ -289,11 +289,10 @@ class CompanionDefragTest {
     compact();
     await()
         .atMost(TIME)
-        .until(
-            () -> {
-              first.putMany("count", 1);
-              return status().dbInUse() < 60 << 20;
-            });
+        .until(() -> {
+          first.putMany("count", 1);
+          return status().dbInUse() < 60 << 20;
+        });
     long index = status().index();
     CompanionDefrag companion = companion("02:00-04:00");
     companion("").maintain(reading());

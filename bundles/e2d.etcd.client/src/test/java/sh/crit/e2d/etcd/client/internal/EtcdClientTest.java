@@ -271,12 +271,11 @@ class EtcdClientTest {
       String url = "http://127.0.0.1:" + silent.getLocalPort();
       List<E2dException> seen = new ArrayList<>();
       Thread caller =
-          new Thread(
-              () ->
-                  seen.add(
-                      assertThrows(
-                          E2dException.class,
-                          () -> client.cluster().read(List.of(url, url), Duration.ofMinutes(5)))));
+          new Thread(() ->
+              seen.add(
+                  assertThrows(
+                      E2dException.class,
+                      () -> client.cluster().read(List.of(url, url), Duration.ofMinutes(5)))));
       caller.start();
       silent.accept().close();
       silent.accept();

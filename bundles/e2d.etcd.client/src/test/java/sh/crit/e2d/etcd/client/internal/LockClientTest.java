@@ -144,11 +144,10 @@ class LockClientTest {
 
     // Only a renewal adds to the time that is left.
     await()
-        .until(
-            () -> {
-              hold.renew(TIME);
-              return secondsLeft() > aged;
-            });
+        .until(() -> {
+          hold.renew(TIME);
+          return secondsLeft() > aged;
+        });
 
     assertEquals("n1: defrag", heldBy(take("n2: defrag", LIFE)));
     hold.close();
@@ -204,15 +203,14 @@ class LockClientTest {
     String large = "x".repeat(100_000);
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              try {
-                Etcdctl.run(etcd.clientUrl, "put", "k", large);
-                return false;
-              } catch (AssertionError e) {
-                return true;
-              }
-            });
+        .until(() -> {
+          try {
+            Etcdctl.run(etcd.clientUrl, "put", "k", large);
+            return false;
+          } catch (AssertionError e) {
+            return true;
+          }
+        });
 
     List<String> problems = client.cluster().status(etcd.clientUrl, TIME).problems();
 

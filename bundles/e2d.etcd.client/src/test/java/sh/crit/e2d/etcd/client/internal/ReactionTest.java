@@ -64,15 +64,14 @@ class ReactionTest {
         assertTrue(unread.memberAnswers(LONG));
         await()
             .atMost(LONG)
-            .until(
-                () -> {
-                  try {
-                    client.cluster().defragment(etcd.clientUrl, SHORT);
-                    return false;
-                  } catch (E2dException e) {
-                    return client.statistics().reaction(etcd.clientUrl, SHORT) == Reaction.STUCK;
-                  }
-                });
+            .until(() -> {
+              try {
+                client.cluster().defragment(etcd.clientUrl, SHORT);
+                return false;
+              } catch (E2dException e) {
+                return client.statistics().reaction(etcd.clientUrl, SHORT) == Reaction.STUCK;
+              }
+            });
         assertFalse(unread.memberAnswers(SHORT));
       }
       await()

@@ -185,10 +185,8 @@ class SnapshotStreamTest {
       etcd.freeze();
       AtomicReference<Throwable> seen = new AtomicReference<>();
       Thread reader =
-          new Thread(
-              () ->
-                  seen.set(
-                      assertThrows(IOException.class, () -> snapshot.stream().readAllBytes())));
+          new Thread(() ->
+              seen.set(assertThrows(IOException.class, () -> snapshot.stream().readAllBytes())));
       reader.start();
       await().atMost(Duration.ofMinutes(2)).until(() -> isReading(reader));
       reader.interrupt();

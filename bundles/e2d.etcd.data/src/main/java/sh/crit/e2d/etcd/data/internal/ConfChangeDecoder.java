@@ -63,9 +63,8 @@ final class ConfChangeDecoder {
 
   private static MemberJson json(long node, byte[] context) throws MalformedMessageException {
     return MemberJson.parse(context)
-        .orElseThrow(
-            () ->
-                new MalformedMessageException(
-                    "a membership change does not describe member " + Long.toHexString(node)));
+        .orElseThrow(() ->
+            new MalformedMessageException(
+                "a membership change does not describe member " + Long.toHexString(node)));
   }
 }

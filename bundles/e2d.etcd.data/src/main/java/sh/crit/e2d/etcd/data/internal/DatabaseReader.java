@@ -99,14 +99,13 @@ public final class DatabaseReader {
     if (bucket.isPresent()) {
       bucket
           .get()
-          .forEach(
-              (key, value) -> {
-                Member member =
-                    MemberJson.parse(value)
-                        .map(MemberJson::member)
-                        .orElseThrow(() -> new CorruptDataException(path, "unreadable member"));
-                members.add(votes.correct(member));
-              });
+          .forEach((key, value) -> {
+            Member member =
+                MemberJson.parse(value)
+                    .map(MemberJson::member)
+                    .orElseThrow(() -> new CorruptDataException(path, "unreadable member"));
+            members.add(votes.correct(member));
+          });
     }
     return members;
   }

@@ -46,31 +46,28 @@ public final class RecordReader implements DatabaseRecords {
   @Override
   public Extent extent() throws E2dException {
     DatabaseReader revisions = new DatabaseReader(path);
-    return read(
-        (file, bytes) -> {
-          BoltBucket meta = bucket(file, "meta");
-          long begun = revisions.revision(meta.get("scheduledCompactRev"), "meta");
-          long finished = revisions.revision(meta.get("finishedCompactRev"), "meta");
-          long last = revisions.revision(file.root(), Optional.of(meta));
-          return new Extent(last, Math.max(begun, finished), finished >= begun);
-        });
+    return read((file, bytes) -> {
+      BoltBucket meta = bucket(file, "meta");
+      long begun = revisions.revision(meta.get("scheduledCompactRev"), "meta");
+      long finished = revisions.revision(meta.get("finishedCompactRev"), "meta");
+      long last = revisions.revision(file.root(), Optional.of(meta));
+      return new Extent(last, Math.max(begun, finished), finished >= begun);
+    });
   }
 
   @Override
   public Set<Long> members() throws E2dException {
-    return read(
-        (file, bytes) -> {
-          Set<Long> ids = new HashSet<>();
-          Optional<BoltBucket> members = file.root().bucket("members");
-          if (members.isPresent()) {
-            members
-                .get()
-                .forEach(
-                    (key, value) ->
-                        MemberJson.parse(value).ifPresent(json -> ids.add(json.member().id())));
-          }
-          return ids;
-        });
+    return read((file, bytes) -> {
+      Set<Long> ids = new HashSet<>();
+      Optional<BoltBucket> members = file.root().bucket("members");
+      if (members.isPresent()) {
+        members
+            .get()
+            .forEach((key, value) ->
+                MemberJson.parse(value).ifPresent(json -> ids.add(json.member().id())));
+      }
+      return ids;
+    });
   }
 
   @Override
@@ -128,20 +125,19 @@ public final class RecordReader implements DatabaseRecords {
   public long grantedTtl(long lease) throws E2dException {
     byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(lease).array();
     byte[] stored =
-        read(
-            (file, bytes) -> {
-              ByteArrayOutputStream found = new ByteArrayOutputStream();
-              bucket(file, "lease")
-                  .scan(
-                      id,
-                      (key, value) -> {
-                        if (Arrays.equals(key, id)) {
-                          found.writeBytes(value);
-                        }
-                        return false;
-                      });
-              return found.toByteArray();
-            });
+        read((file, bytes) -> {
+          ByteArrayOutputStream found = new ByteArrayOutputStream();
+          bucket(file, "lease")
+              .scan(
+                  id,
+                  (key, value) -> {
+                    if (Arrays.equals(key, id)) {
+                      found.writeBytes(value);
+                    }
+                    return false;
+                  });
+          return found.toByteArray();
+        });
     try {
       return new MessageFields(stored).number(LEASE_TTL_FIELD);
     } catch (MalformedMessageException e) {
@@ -150,22 +146,21 @@ public final class RecordReader implements DatabaseRecords {
   }
 
   private List<byte[]> leasesBeyond(byte[] last) throws E2dException {
-    return read(
-        (file, bytes) -> {
-          List<byte[]> ids = new ArrayList<>();
-          BoltBucket.Locator collector =
-              (offset, keyLength, valueLength) -> {
-                byte[] id = new byte[keyLength];
-                file.copy(offset, keyLength, id, 0);
-                if (keyLength != Long.BYTES || Arrays.compareUnsigned(id, last) <= 0) {
-                  throw new CorruptDataException(path, "has an invalid lease");
-                }
-                ids.add(id);
-                return ids.size() < bytes / LEASE_BYTES;
-              };
-          bucket(file, "lease").locate(last, true, collector);
-          return ids;
-        });
+    return read((file, bytes) -> {
+      List<byte[]> ids = new ArrayList<>();
+      BoltBucket.Locator collector =
+          (offset, keyLength, valueLength) -> {
+            byte[] id = new byte[keyLength];
+            file.copy(offset, keyLength, id, 0);
+            if (keyLength != Long.BYTES || Arrays.compareUnsigned(id, last) <= 0) {
+              throw new CorruptDataException(path, "has an invalid lease");
+            }
+            ids.add(id);
+            return ids.size() < bytes / LEASE_BYTES;
+          };
+      bucket(file, "lease").locate(last, true, collector);
+      return ids;
+    });
   }
 
   private BoltBucket bucket(BoltFile file, String name) throws IOException, CorruptDataException {

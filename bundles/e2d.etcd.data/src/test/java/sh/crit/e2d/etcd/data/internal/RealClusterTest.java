@@ -117,13 +117,12 @@ class RealClusterTest {
       assertEquals(etcd.name, found.memberName());
       assertEquals(Map.of("first", false, "second", false, "third", true), learners(found));
       byName(found)
-          .forEach(
-              (name, member) -> {
-                RealEtcd is =
-                    cluster.stream().filter(e -> e.name.equals(name)).findFirst().orElseThrow();
-                assertEquals(List.of(is.peerUrl), member.peerUrls());
-                assertEquals(List.of(is.clientUrl), member.clientUrls());
-              });
+          .forEach((name, member) -> {
+            RealEtcd is =
+                cluster.stream().filter(e -> e.name.equals(name)).findFirst().orElseThrow();
+            assertEquals(List.of(is.peerUrl), member.peerUrls());
+            assertEquals(List.of(is.clientUrl), member.clientUrls());
+          });
     }
     assertNotEquals(inspect(founders.get(0)).memberId(), inspect(third).memberId());
   }

@@ -175,12 +175,11 @@ class RefusedRestoreTest {
             dir.resolve("tools"), MAKE_DATA + "echo $$ > " + begun + "\nexec tail -f /dev/null");
     AtomicReference<E2dException> seen = new AtomicReference<>();
     Thread caller =
-        new Thread(
-            () ->
-                seen.set(
-                    assertThrows(
-                        E2dException.class,
-                        () -> restorerWith(tools).restore(RestoreBench.order(snapshot, into())))));
+        new Thread(() ->
+            seen.set(
+                assertThrows(
+                    E2dException.class,
+                    () -> restorerWith(tools).restore(RestoreBench.order(snapshot, into())))));
     caller.start();
     await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(begun) && Files.size(begun) > 1);
     long pid = Long.parseLong(Files.readString(begun).strip());

@@ -178,11 +178,9 @@ class ScratchTest {
     restorer = RestoreBench.restorer(node(), tools, path -> FreeSpace.UNKNOWN);
     AtomicReference<E2dException> seen = new AtomicReference<>();
     Thread caller =
-        new Thread(
-            () ->
-                seen.set(
-                    assertThrows(
-                        E2dException.class, () -> restorer.scratch(snapshot, true, work()))));
+        new Thread(() ->
+            seen.set(
+                assertThrows(E2dException.class, () -> restorer.scratch(snapshot, true, work()))));
     caller.start();
     await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(begun) && Files.size(begun) > 1);
     long pid = Long.parseLong(Files.readString(begun).strip());

@@ -108,16 +108,15 @@ final class OfflineDefragmenter implements Defragmenter {
         .nextOnData()
         .tool()
         .or(configured::tool)
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.ETCD_MISSING,
-                    OPERATION,
-                    configured.path().toString(),
-                    "no etcdutl beside "
-                        + configured.path()
-                        + "; install it there (etcdctl for etcd 3.4), so that etcd can be"
-                        + " defragmented without blocking requests"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.ETCD_MISSING,
+                OPERATION,
+                configured.path().toString(),
+                "no etcdutl beside "
+                    + configured.path()
+                    + "; install it there (etcdctl for etcd 3.4), so that etcd can be"
+                    + " defragmented without blocking requests"));
   }
 
   @Override

@@ -45,12 +45,11 @@ final class PeerPort {
         flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
             ? Optional.of("etcd.flags disables the address check, so client certificates")
             : authorities(caCert).stream().flatMap(each -> cause(each).stream()).findFirst();
-    return cause.map(
-        words ->
-            words
-                + " are accepted on the peer port, which bypasses etcd's access control: set"
-                + " peer-cert-allowed-cn in etcd.flags to the common name of the members'"
-                + " certificates, which is e2d-peer if e2d has issued them");
+    return cause.map(words ->
+        words
+            + " are accepted on the peer port, which bypasses etcd's access control: set"
+            + " peer-cert-allowed-cn in etcd.flags to the common name of the members'"
+            + " certificates, which is e2d-peer if e2d has issued them");
   }
 
   private static Optional<String> cause(X509Certificate authority) {

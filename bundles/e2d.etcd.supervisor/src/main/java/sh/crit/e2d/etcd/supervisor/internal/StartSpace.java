@@ -83,13 +83,12 @@ final class StartSpace {
   Optional<String> exhausted() {
     return tightest()
         .filter(place -> place.bytes() < FULL)
-        .map(
-            place ->
-                "no space left on the file system of "
-                    + place.directory()
-                    + ": "
-                    + place.bytes()
-                    + " bytes free");
+        .map(place ->
+            "no space left on the file system of "
+                + place.directory()
+                + ": "
+                + place.bytes()
+                + " bytes free");
   }
 
   /** Log and database may be on disks of their own, by a link or a mount. */

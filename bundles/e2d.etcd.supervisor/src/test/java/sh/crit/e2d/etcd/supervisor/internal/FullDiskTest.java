@@ -87,16 +87,15 @@ class FullDiskTest {
     String value = "x".repeat(100_000);
     await()
         .atMost(TestNode.TIMEOUT)
-        .until(
-            () -> {
-              try {
-                node.etcdctl("--command-timeout=2s", "put", "key" + System.nanoTime(), value);
-              } catch (AssertionError e) {
-                // The write is refused, or etcd ends before it answers.
-                return !supervisor.state().running();
-              }
-              return !supervisor.state().running();
-            });
+        .until(() -> {
+          try {
+            node.etcdctl("--command-timeout=2s", "put", "key" + System.nanoTime(), value);
+          } catch (AssertionError e) {
+            // The write is refused, or etcd ends before it answers.
+            return !supervisor.state().running();
+          }
+          return !supervisor.state().running();
+        });
   }
 
   /**

@@ -128,11 +128,10 @@ class RejectedCertificatesTest {
     pki.issueForServer("serving");
     await()
         .atMost(TestNode.TIMEOUT)
-        .until(
-            () -> {
-              fails(files(pki, "serving"));
-              return !supervisor.warnings().isEmpty();
-            });
+        .until(() -> {
+          fails(files(pki, "serving"));
+          return !supervisor.warnings().isEmpty();
+        });
     awaitWarnings(warning("", "the certificate is not meant for clients"));
   }
 

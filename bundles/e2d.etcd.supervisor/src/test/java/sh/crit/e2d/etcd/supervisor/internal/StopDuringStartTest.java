@@ -68,17 +68,16 @@ class StopDuringStartTest {
   private CompletableFuture<Optional<E2dException>> startElsewhere(EtcdSupervisor supervisor) {
     CompletableFuture<Optional<E2dException>> outcome = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                supervisor.start(node.launch(Mode.FOUND));
-                outcome.complete(Optional.empty());
-              } catch (E2dException e) {
-                outcome.complete(Optional.of(e));
-              } catch (RuntimeException e) {
-                outcome.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            supervisor.start(node.launch(Mode.FOUND));
+            outcome.complete(Optional.empty());
+          } catch (E2dException e) {
+            outcome.complete(Optional.of(e));
+          } catch (RuntimeException e) {
+            outcome.completeExceptionally(e);
+          }
+        });
     thread.start();
     await().atMost(TestNode.TIMEOUT).until(() -> Files.exists(asked));
     return outcome;

@@ -122,10 +122,9 @@ final class TestNode {
     try {
       await()
           .atMost(TIMEOUT)
-          .until(
-              () ->
-                  log().contains("ready to serve client requests")
-                      || log().contains("serving client traffic "));
+          .until(() ->
+              log().contains("ready to serve client requests")
+                  || log().contains("serving client traffic "));
     } catch (ConditionTimeoutException e) {
       throw new AssertionError(name + " does not serve; " + ending(), e);
     }

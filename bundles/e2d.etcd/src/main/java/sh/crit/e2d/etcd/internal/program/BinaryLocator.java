@@ -205,16 +205,15 @@ public final class BinaryLocator {
     return searchPath
         .find("etcd")
         .map(List::of)
-        .orElseThrow(
-            () ->
-                missing(
-                    Path.of("etcd"),
-                    "no etcd found"
-                        + home.map(dir -> " in " + dir.resolve("etcd") + " nor").orElse("")
-                        + " on PATH; install one, or set "
-                        + KEY
-                        + " to its path",
-                    null));
+        .orElseThrow(() ->
+            missing(
+                Path.of("etcd"),
+                "no etcd found"
+                    + home.map(dir -> " in " + dir.resolve("etcd") + " nor").orElse("")
+                    + " on PATH; install one, or set "
+                    + KEY
+                    + " to its path",
+                null));
   }
 
   private EtcdVersion version(Path path, String identity) throws E2dException, IOException {
@@ -253,12 +252,11 @@ public final class BinaryLocator {
   private EtcdVersion versionIn(Path path, VersionQuery.Answer answer) throws E2dException {
     EtcdVersion version =
         EtcdVersion.find(answer.text())
-            .orElseThrow(
-                () ->
-                    missing(
-                        path,
-                        named(path) + " is not etcd: with --version it " + answer.quoted() + RIGHT,
-                        null));
+            .orElseThrow(() ->
+                missing(
+                    path,
+                    named(path) + " is not etcd: with --version it " + answer.quoted() + RIGHT,
+                    null));
     if (!isNewEnough(version)) {
       throw missing(path, named(path) + " is etcd " + version + RIGHT, null);
     }

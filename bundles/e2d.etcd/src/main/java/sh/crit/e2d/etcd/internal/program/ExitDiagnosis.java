@@ -191,11 +191,10 @@ public final class ExitDiagnosis {
     return fullDisk
         .get()
         .map(full -> new EtcdExit(Reason.DISK_FULL, code, full + "; last log line: " + lastLines))
-        .orElseGet(
-            () ->
-                silent
-                    ? new EtcdExit(Reason.KILLED, code, "")
-                    : new EtcdExit(Reason.CRASHED, code, lastLines));
+        .orElseGet(() ->
+            silent
+                ? new EtcdExit(Reason.KILLED, code, "")
+                : new EtcdExit(Reason.CRASHED, code, lastLines));
   }
 
   /**

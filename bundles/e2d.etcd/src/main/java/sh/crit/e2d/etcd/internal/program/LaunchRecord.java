@@ -84,13 +84,12 @@ public record LaunchRecord(
 
   private static Optional<LaunchRecord> parse(List<String> lines) {
     return EtcdVersion.find(lines.get(4))
-        .map(
-            version ->
-                new LaunchRecord(
-                    lines.get(1),
-                    new EtcdBinary(Path.of(lines.get(2)), lines.get(3), version),
-                    lines.get(5).isEmpty() ? List.of() : List.of(lines.get(5).split(" ")),
-                    lines.subList(FIXED_LINES, lines.size())));
+        .map(version ->
+            new LaunchRecord(
+                lines.get(1),
+                new EtcdBinary(Path.of(lines.get(2)), lines.get(3), version),
+                lines.get(5).isEmpty() ? List.of() : List.of(lines.get(5).split(" ")),
+                lines.subList(FIXED_LINES, lines.size())));
   }
 
   /**

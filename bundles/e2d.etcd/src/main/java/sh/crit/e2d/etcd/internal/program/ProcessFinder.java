@@ -38,9 +38,8 @@ public final class ProcessFinder {
           .flatMap(ProcessRecord::find)
           .filter(ProcessInfo::isAlive)
           .filter(handle -> ProcessTable.sees(handle, files.dataDir()))
-          .filter(
-              handle ->
-                  ProcessTable.isEtcdOn(ProcessInfo.of(handle).commandLine(), files.dataDir()));
+          .filter(handle ->
+              ProcessTable.isEtcdOn(ProcessInfo.of(handle).commandLine(), files.dataDir()));
     } catch (IOException e) {
       LOGGER
           .atWarn()

@@ -22,10 +22,9 @@ public record WorkingFlags(String servedBy, List<String> flags) {
   /** Without the file, which earlier releases do not write, those of the last start count. */
   public static Optional<WorkingFlags> of(NodeFiles files) {
     return read(files)
-        .or(
-            () ->
-                LaunchRecord.last(files.etcdLaunch())
-                    .map(last -> new WorkingFlags("", last.additionalFlags())));
+        .or(() ->
+            LaunchRecord.last(files.etcdLaunch())
+                .map(last -> new WorkingFlags("", last.additionalFlags())));
   }
 
   private static Optional<WorkingFlags> read(NodeFiles files) {

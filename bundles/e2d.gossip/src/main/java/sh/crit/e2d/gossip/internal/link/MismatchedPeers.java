@@ -105,24 +105,22 @@ public final class MismatchedPeers {
   }
 
   private void addIncoming(List<String> lines, Set<InetAddress> shown) {
-    incoming.forEach(
-        (from, entry) -> {
-          if (shown.add(from)) {
-            lines.add(incoming(from.getHostAddress(), entry));
-          }
-        });
+    incoming.forEach((from, entry) -> {
+      if (shown.add(from)) {
+        lines.add(incoming(from.getHostAddress(), entry));
+      }
+    });
   }
 
   /** A host may run several nodes, so its outgoing entries are all shown. */
   private void addOutgoing(List<String> lines, Set<InetAddress> shown, boolean alone) {
     Set<InetAddress> before = Set.copyOf(shown);
-    outgoing.forEach(
-        (to, entry) -> {
-          if (!before.contains(to.getAddress())) {
-            shown.add(to.getAddress());
-            lines.add(outgoing(to, entry, alone));
-          }
-        });
+    outgoing.forEach((to, entry) -> {
+      if (!before.contains(to.getAddress())) {
+        shown.add(to.getAddress());
+        lines.add(outgoing(to, entry, alone));
+      }
+    });
   }
 
   private <A> Entry add(Map<A, Entry> entries, A address, SecurityMismatch.Kind kind) {

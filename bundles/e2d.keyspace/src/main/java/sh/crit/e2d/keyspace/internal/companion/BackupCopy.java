@@ -156,30 +156,28 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
 
   @Override
   public void oldestFirst(long first, long last, Visitor visitor) throws E2dException {
-    read(
-        () -> {
-          AtomicBoolean more = new AtomicBoolean(true);
-          base.oldestFirst(
-              first,
-              last,
-              (record, value) -> {
-                more.set(visitor.take(record, value));
-                return more.get();
-              });
-          if (more.get()) {
-            visitLog(first, last, false, visitor);
-          }
-        });
+    read(() -> {
+      AtomicBoolean more = new AtomicBoolean(true);
+      base.oldestFirst(
+          first,
+          last,
+          (record, value) -> {
+            more.set(visitor.take(record, value));
+            return more.get();
+          });
+      if (more.get()) {
+        visitLog(first, last, false, visitor);
+      }
+    });
   }
 
   @Override
   public void newestFirst(long first, long last, Visitor visitor) throws E2dException {
-    read(
-        () -> {
-          if (visitLog(first, last, true, visitor)) {
-            base.newestFirst(first, last, visitor);
-          }
-        });
+    read(() -> {
+      if (visitLog(first, last, true, visitor)) {
+        base.newestFirst(first, last, visitor);
+      }
+    });
   }
 
   /** Returns whether the visitor wants more. */

@@ -186,14 +186,13 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
     }
     return keeper
         .copy()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.NOT_FOUND,
-                    "past.open",
-                    "",
-                    "this node answers from its last backup, which is not ready: "
-                        + copyProblem.orElse("it is being unpacked")));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.NOT_FOUND,
+                "past.open",
+                "",
+                "this node answers from its last backup, which is not ready: "
+                    + copyProblem.orElse("it is being unpacked")));
   }
 
   @Override

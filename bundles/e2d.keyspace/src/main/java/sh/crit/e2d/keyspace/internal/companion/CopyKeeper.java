@@ -102,10 +102,9 @@ final class CopyKeeper implements AutoCloseable {
   }
 
   private boolean isOutgrown() {
-    return copy.filter(
-            it ->
-                it.changeBytes() > Math.max(FEW_BYTES, it.backup().bytes())
-                    || it.backup().time().isBefore(clock.instant().minus(OLD)))
+    return copy.filter(it ->
+            it.changeBytes() > Math.max(FEW_BYTES, it.backup().bytes())
+                || it.backup().time().isBefore(clock.instant().minus(OLD)))
         .isPresent();
   }
 
@@ -118,10 +117,9 @@ final class CopyKeeper implements AutoCloseable {
       }
       FullBackup newest = store.backups().get(store.backups().size() - 1);
       Optional<BackupCopy> kept =
-          copy.filter(
-              it ->
-                  it.backup().timeline() == newest.timeline()
-                      && store.backups().stream().anyMatch(it.backup()::equals));
+          copy.filter(it ->
+              it.backup().timeline() == newest.timeline()
+                  && store.backups().stream().anyMatch(it.backup()::equals));
       if (kept.isPresent() && (kept.get().backup().equals(newest) || !isOutgrown())) {
         catchUp(store, kept.get());
         if (kept.get().revision() >= newest.revision()) {

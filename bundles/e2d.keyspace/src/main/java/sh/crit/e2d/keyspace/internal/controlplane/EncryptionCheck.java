@@ -29,10 +29,9 @@ record EncryptionCheck(EncryptionProviders providers, FileFindings findings) {
     }
     providers.keys().stream()
         .filter(key -> !key.isValid())
-        .forEach(
-            key ->
-                findings.fail(
-                    "the encryption key %s in %s is invalid".formatted(name(key.id()), source)));
+        .forEach(key ->
+            findings.fail(
+                "the encryption key %s in %s is invalid".formatted(name(key.id()), source)));
     Map<String, Map<Fit, List<String>>> byKey = new TreeMap<>();
     for (EncryptionSamples.Group group : samples.groups()) {
       List<ProviderKey> keys = providers.keysFor(group.resource());

@@ -85,9 +85,8 @@ final class KubeadmCheck {
     List<SubjectPublicKeyInfo> published =
         YamlValue.parse(kubeconfig.getBytes(UTF_8)).get("clusters").items().stream()
             .map(cluster -> cluster.get("cluster").get("certificate-authority-data").text())
-            .flatMap(
-                data ->
-                    PemKeyMaterial.parse(EncryptionProviders.base64(data)).publicKeys().stream())
+            .flatMap(data ->
+                PemKeyMaterial.parse(EncryptionProviders.base64(data)).publicKeys().stream())
             .toList();
     if (published.isEmpty()) {
       findings.note(ca + " was not compared with cluster-info, which is absent or unreadable");

@@ -77,11 +77,10 @@ record KubeadmLayout(HostFileSet files, String manifests) {
         .map(StaticPod.Flag::name)
         .filter(INPUT_FLAG.asMatchPredicate())
         // The value of --tls-sni-cert-key is CERTIFICATE,KEY[:DOMAINS].
-        .flatMap(
-            name ->
-                name.equals("tls-sni-cert-key")
-                    ? pod.values(name).stream().flatMap(value -> Stream.of(value.split("[,:]", -1)))
-                    : pod.flag(name).stream())
+        .flatMap(name ->
+            name.equals("tls-sni-cert-key")
+                ? pod.values(name).stream().flatMap(value -> Stream.of(value.split("[,:]", -1)))
+                : pod.flag(name).stream())
         .flatMap(path -> pod.onHost(path).stream());
   }
 }

@@ -83,10 +83,9 @@ public final class RootFinder {
     all.addAll(likely);
     List<String> outer = new ArrayList<>(all);
     outer.add(KubernetesKey.ROOT);
-    all.removeIf(
-        root ->
-            !certain.contains(root)
-                && outer.stream().anyMatch(other -> !other.equals(root) && root.startsWith(other)));
+    all.removeIf(root ->
+        !certain.contains(root)
+            && outer.stream().anyMatch(other -> !other.equals(root) && root.startsWith(other)));
     return new KubernetesRoots(all);
   }
 

@@ -144,14 +144,13 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
         .map(typed::resolve)
         .filter(Files::isRegularFile)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.SNAPSHOT_UNSUPPORTED,
-                    "past.file",
-                    typed.toString(),
-                    typed
-                        + " is a directory without member/snap/db; specify a snapshot file or an etcd data directory"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.SNAPSHOT_UNSUPPORTED,
+                "past.file",
+                typed.toString(),
+                typed
+                    + " is a directory without member/snap/db; specify a snapshot file or an etcd data directory"));
   }
 
   /** Checks the file, and returns a copy of its database if that cannot be read in place. */

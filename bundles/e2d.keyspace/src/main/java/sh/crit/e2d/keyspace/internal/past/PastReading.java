@@ -86,11 +86,10 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
   /** The root of Kubernetes for a question that names none. The default one ends the search. */
   String usualRoot() throws E2dException {
     RootFinder finder = new RootFinder();
-    newestFirst(
-        (record, value) -> {
-          finder.take(record.key(), value);
-          return !finder.hasDefault();
-        });
+    newestFirst((record, value) -> {
+      finder.take(record.key(), value);
+      return !finder.hasDefault();
+    });
     return finder.roots().usual();
   }
 

@@ -48,12 +48,11 @@ final class RevisionSamples {
       lines.stream()
           .map(LINE::matcher)
           .filter(Matcher::matches)
-          .map(
-              line ->
-                  new Sample(
-                      Long.parseLong(line.group(1)),
-                      Long.parseLong(line.group(2)),
-                      Long.parseLong(line.group(3))))
+          .map(line ->
+              new Sample(
+                  Long.parseLong(line.group(1)),
+                  Long.parseLong(line.group(2)),
+                  Long.parseLong(line.group(3))))
           .forEach(samples::add);
     } catch (IOException e) {
       LOG.debug("the times of earlier revisions are not known: {}", FileErrors.fileAndReason(e));

@@ -47,10 +47,8 @@ final class RevisionTimes {
         long second = backup.time().toEpochMilli();
         samples.add(new Sample(backup.revision(), second + 1000, second));
       }
-      own.forEach(
-          each ->
-              samples.add(
-                  new Sample(each.revision(), each.reached(), each.held() - FILE_LAG_MILLIS)));
+      own.forEach(each ->
+          samples.add(new Sample(each.revision(), each.reached(), each.held() - FILE_LAG_MILLIS)));
       long millis = now.toInstant().toEpochMilli();
       samples.add(new Sample(sources.latest(), millis, millis));
     }

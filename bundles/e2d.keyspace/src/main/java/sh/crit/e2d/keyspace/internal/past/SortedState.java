@@ -13,14 +13,13 @@ record SortedState(long revision, String source, LastChanges changes) implements
       throws E2dException {
     LastChanges changes = new LastChanges(scratch);
     try {
-      state.forEach(
-          (place, key) -> {
-            if (wanted.test(place, key)) {
-              changes.append(
-                  key.modified(),
-                  new EtcdChanges.Put(key.name(), state.value(key), key.lease(), key.created(), 0));
-            }
-          });
+      state.forEach((place, key) -> {
+        if (wanted.test(place, key)) {
+          changes.append(
+              key.modified(),
+              new EtcdChanges.Put(key.name(), state.value(key), key.lease(), key.created(), 0));
+        }
+      });
       changes.sort();
       return new SortedState(state.revision(), state.source(), changes);
     } catch (E2dException | RuntimeException e) {

@@ -19,11 +19,10 @@ final class Containers {
 
   Containers(Survey survey) throws E2dException {
     roots = survey.roots();
-    survey.forEachCandidate(
-        (place, key) ->
-            roots.object(key.name()).stream()
-                .flatMap(object -> Stream.of(object.namespaceKey(), object.definitionKey()))
-                .forEach(container -> container.ifPresent(keys::add)));
+    survey.forEachCandidate((place, key) ->
+        roots.object(key.name()).stream()
+            .flatMap(object -> Stream.of(object.namespaceKey(), object.definitionKey()))
+            .forEach(container -> container.ifPresent(keys::add)));
     survey.forEachCandidate((place, key) -> keys.remove(key.name()));
   }
 

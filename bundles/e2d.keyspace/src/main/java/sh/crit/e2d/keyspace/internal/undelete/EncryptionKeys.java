@@ -39,22 +39,18 @@ final class EncryptionKeys {
   List<String> lines(Past.Reading past, KubernetesRoots roots) throws E2dException {
     Map<KubernetesKey, Bytes> newest = new HashMap<>();
     if (!needed.isEmpty()) {
-      past.newestFirst(
-          (record, value) -> {
-            Optional<KubernetesKey> kind = roots.object(record.key()).map(EncryptionKeys::resource);
-            if (!record.deletion()
-                && kind.filter(it -> needed.containsKey(it) && !newest.containsKey(it))
-                    .isPresent()) {
-              newest.put(kind.get(), Fields.encryptionKey(value.read()).orElse(NONE));
-            }
-            return newest.size() < needed.size();
-          });
+      past.newestFirst((record, value) -> {
+        Optional<KubernetesKey> kind = roots.object(record.key()).map(EncryptionKeys::resource);
+        if (!record.deletion()
+            && kind.filter(it -> needed.containsKey(it) && !newest.containsKey(it)).isPresent()) {
+          newest.put(kind.get(), Fields.encryptionKey(value.read()).orElse(NONE));
+        }
+        return newest.size() < needed.size();
+      });
     }
     List<String> lines = new ArrayList<>();
-    needed.forEach(
-        (kind, keys) ->
-            keys.forEach(
-                key -> line(kind, key, newest.getOrDefault(kind, key)).ifPresent(lines::add)));
+    needed.forEach((kind, keys) ->
+        keys.forEach(key -> line(kind, key, newest.getOrDefault(kind, key)).ifPresent(lines::add)));
     return lines;
   }
 

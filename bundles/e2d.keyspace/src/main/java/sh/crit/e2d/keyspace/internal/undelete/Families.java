@@ -134,12 +134,11 @@ final class Families {
           .add(writes.get(i));
     }
     return waves.entrySet().stream()
-        .map(
-            wave ->
-                new Wave(
-                    pause(wave.getKey()),
-                    wave.getValue().values(),
-                    wave.getKey() == NAMESPACES ? endangered() : List.of()))
+        .map(wave ->
+            new Wave(
+                pause(wave.getKey()),
+                wave.getValue().values(),
+                wave.getKey() == NAMESPACES ? endangered() : List.of()))
         .toList();
   }
 

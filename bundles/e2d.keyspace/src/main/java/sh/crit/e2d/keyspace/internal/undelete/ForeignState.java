@@ -26,16 +26,15 @@ record ForeignState(KeyState state) implements KeyState {
     }
     // The oldest records of the cluster are the most likely to be in the file.
     Deque<KeyRecord> oldest = new ArrayDeque<>();
-    cluster.newestFirst(
-        (record, value) -> {
-          if (!record.deletion()) {
-            oldest.addLast(record);
-          }
-          if (oldest.size() > SAMPLE) {
-            oldest.removeFirst();
-          }
-          return true;
-        });
+    cluster.newestFirst((record, value) -> {
+      if (!record.deletion()) {
+        oldest.addLast(record);
+      }
+      if (oldest.size() > SAMPLE) {
+        oldest.removeFirst();
+      }
+      return true;
+    });
     Set<Bytes> names = oldest.stream().map(KeyRecord::key).collect(Collectors.toSet());
     try (KeyState then = file.state(names::contains, file.latest());
         KeyState now = cluster.state(names::contains, cluster.latest())) {

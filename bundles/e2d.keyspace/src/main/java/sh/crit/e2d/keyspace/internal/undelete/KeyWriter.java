@@ -104,12 +104,11 @@ final class KeyWriter {
 
   private KeyTally withheld() throws E2dException {
     KeyTally keys = new KeyTally();
-    survey.forEachWrite(
-        (place, key) -> {
-          if (withheld.get(place)) {
-            keys.add(key.name());
-          }
-        });
+    survey.forEachWrite((place, key) -> {
+      if (withheld.get(place)) {
+        keys.add(key.name());
+      }
+    });
     return keys;
   }
 

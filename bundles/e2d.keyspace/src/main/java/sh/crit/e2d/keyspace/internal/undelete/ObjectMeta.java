@@ -31,12 +31,11 @@ record ObjectMeta(String uid, boolean terminating, List<Owner> owners) {
   static Optional<ObjectMeta> of(Fields object) {
     return object.all("metadata:1").stream()
         .findFirst()
-        .map(
-            meta ->
-                new ObjectMeta(
-                    meta.text("uid:5"),
-                    meta.has("deletionTimestamp:9"),
-                    meta.all("ownerReferences:13").stream().map(ObjectMeta::owner).toList()));
+        .map(meta ->
+            new ObjectMeta(
+                meta.text("uid:5"),
+                meta.has("deletionTimestamp:9"),
+                meta.all("ownerReferences:13").stream().map(ObjectMeta::owner).toList()));
   }
 
   /** Whether a value is known to be an object that is being deleted. */

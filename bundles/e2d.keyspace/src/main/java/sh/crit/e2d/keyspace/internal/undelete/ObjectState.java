@@ -52,13 +52,12 @@ record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key,
 
   /** Passes on the objects that an API server has written. */
   void forEach(Visitor visitor) throws E2dException {
-    state.forEach(
-        (place, key) -> {
-          Optional<ApiObject> object = read(key).filter(it -> !it.isForeign());
-          if (object.isPresent()) {
-            visitor.take(key, object.get());
-          }
-        });
+    state.forEach((place, key) -> {
+      Optional<ApiObject> object = read(key).filter(it -> !it.isForeign());
+      if (object.isPresent()) {
+        visitor.take(key, object.get());
+      }
+    });
   }
 
   @Override

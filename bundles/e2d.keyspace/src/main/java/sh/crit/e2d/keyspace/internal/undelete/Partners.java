@@ -115,18 +115,17 @@ final class Partners {
     Set<Bytes> names = new LinkedHashSet<>();
     Set<Bytes> reclaimed = new HashSet<>();
     ObjectState.returning(others, order.roots())
-        .forEach(
-            (key, partner) -> {
-              String uid = Storage.binding(partner).map(Storage.Binding::uid).orElse(partner.uid());
-              // Nothing tells whether the owners of an encrypted claim are there.
-              if (wanted.remove(key.name()).equals(uid)
-                  || (partner.isEncrypted() && Storage.isVolume(partner.id()))) {
-                names.add(key.name());
-                if (isReclaimed(partner)) {
-                  reclaimed.add(key.name());
-                }
-              }
-            });
+        .forEach((key, partner) -> {
+          String uid = Storage.binding(partner).map(Storage.Binding::uid).orElse(partner.uid());
+          // Nothing tells whether the owners of an encrypted claim are there.
+          if (wanted.remove(key.name()).equals(uid)
+              || (partner.isEncrypted() && Storage.isVolume(partner.id()))) {
+            names.add(key.name());
+            if (isReclaimed(partner)) {
+              reclaimed.add(key.name());
+            }
+          }
+        });
     followVolumes(names, others.revision(), reclaimed);
     names.forEach(name -> (reclaimed.contains(name) ? erased : added).add(name));
     names.removeAll(reclaimed);

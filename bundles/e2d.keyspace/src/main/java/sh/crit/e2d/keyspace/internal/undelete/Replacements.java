@@ -272,15 +272,14 @@ final class Replacements {
   /** A line for each object whose UID changes. */
   List<String> newUids() {
     return lost.stream()
-        .map(
-            one ->
-                (one.uid().isEmpty() ? "probably changes" : "changes")
-                    + " the UID of "
-                    + KeyTally.name(one.key())
-                    + ", which was recreated"
-                    + (one.id().resource().equals("serviceaccounts")
-                        ? "; the tokens of its pods become invalid"
-                        : ""))
+        .map(one ->
+            (one.uid().isEmpty() ? "probably changes" : "changes")
+                + " the UID of "
+                + KeyTally.name(one.key())
+                + ", which was recreated"
+                + (one.id().resource().equals("serviceaccounts")
+                    ? "; the tokens of its pods become invalid"
+                    : ""))
         .toList();
   }
 

@@ -82,12 +82,11 @@ final class Review {
                         || (survey.isCandidate(place) && now.find(key.name()).isEmpty()))) {
       ObjectState present = ObjectState.present(now, survey.roots(), state.revision());
       ObjectState written = ObjectState.returning(writes, survey.roots());
-      written.forEach(
-          (key, object) -> {
-            relations.add(object);
-            relations.addOfState(object);
-            kinds.add(object, present);
-          });
+      written.forEach((key, object) -> {
+        relations.add(object);
+        relations.addOfState(object);
+        kinds.add(object, present);
+      });
       present.forEach((key, object) -> gather(key, object, written));
       judge(present, written);
     }
@@ -153,25 +152,22 @@ final class Review {
         };
     Fate later = new Fate(after, present, relations);
     Fate today = new Fate(present, present, relations);
-    present.forEach(
-        (key, object) -> {
-          spare(key, object, present, written);
-          kinds.spare(object, later);
-        });
+    present.forEach((key, object) -> {
+      spare(key, object, present, written);
+      kinds.spare(object, later);
+    });
     // Volumes are judged last, when it is known which claims are left out.
     for (boolean volumes : List.of(false, true)) {
-      survey.forEachCandidate(
-          (place, key) -> {
-            boolean volume =
-                survey.roots().object(key.name()).filter(Storage::isVolume).isPresent();
-            Optional<ApiObject> object =
-                volume == volumes
-                    ? written.at(key.name()).filter(it -> !it.isForeign())
-                    : Optional.empty();
-            if (object.isPresent()) {
-              judge(place, object.get(), present.at(key.name()), later, today);
-            }
-          });
+      survey.forEachCandidate((place, key) -> {
+        boolean volume = survey.roots().object(key.name()).filter(Storage::isVolume).isPresent();
+        Optional<ApiObject> object =
+            volume == volumes
+                ? written.at(key.name()).filter(it -> !it.isForeign())
+                : Optional.empty();
+        if (object.isPresent()) {
+          judge(place, object.get(), present.at(key.name()), later, today);
+        }
+      });
     }
   }
 
@@ -201,12 +197,11 @@ final class Review {
   /** Why an object is not written. One whose deletion is harmless gets its chance. */
   private Optional<Doom> obstacle(ApiObject object, Optional<ApiObject> now, Optional<Doom> doom) {
     if (doom.isPresent()) {
-      return doom.filter(
-          why ->
-              why == Doom.CONTAINED
-                  || why == Doom.SURPLUS
-                  || now.isPresent()
-                  || Fate.hasConsequences(object));
+      return doom.filter(why ->
+          why == Doom.CONTAINED
+              || why == Doom.SURPLUS
+              || now.isPresent()
+              || Fate.hasConsequences(object));
     }
     if (!Storage.erases(object)) {
       return Optional.empty();

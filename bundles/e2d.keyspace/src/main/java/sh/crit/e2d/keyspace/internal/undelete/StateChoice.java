@@ -68,13 +68,12 @@ final class StateChoice {
     changes
         .newestGap()
         .filter(gap -> gap.upTo() > last.get().before())
-        .ifPresent(
-            gap ->
-                notes.add(
-                    "a later deletion may be among the unknown changes up to revision "
-                        + gap.upTo()
-                        + ": "
-                        + gap.reason()));
+        .ifPresent(gap ->
+            notes.add(
+                "a later deletion may be among the unknown changes up to revision "
+                    + gap.upTo()
+                    + ": "
+                    + gap.reason()));
     return before(last.get(), MAX_EXPIRIES);
   }
 

@@ -63,13 +63,12 @@ enum Storage {
   /** Empty for a volume that is free, only reserved or encrypted, and for any other object. */
   static Optional<Binding> binding(ApiObject volume) {
     return ofVolume(volume.id())
-        .map(
-            kind -> {
-              Fields claim = volume.fields().first(kind.claimPath);
-              return new Binding(
-                  volume.id().other(kind.claims, claim.text("namespace:2"), claim.text("name:3")),
-                  claim.text("uid:4"));
-            })
+        .map(kind -> {
+          Fields claim = volume.fields().first(kind.claimPath);
+          return new Binding(
+              volume.id().other(kind.claims, claim.text("namespace:2"), claim.text("name:3")),
+              claim.text("uid:4"));
+        })
         .filter(binding -> !binding.uid().isEmpty());
   }
 

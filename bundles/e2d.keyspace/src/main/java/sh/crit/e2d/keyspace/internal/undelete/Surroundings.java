@@ -43,18 +43,17 @@ final class Surroundings {
 
   /** Adds the namespaces with objects that one of a definition's kind may own. */
   private void addDependents(Past.Reading past) throws E2dException {
-    past.newestFirst(
-        (record, value) -> {
-          Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);
-          if (namespace.isPresent()
-              && !namespaces.contains(namespace.get())
-              && ObjectMeta.of(value.read()).stream()
-                  .flatMap(meta -> meta.owners().stream())
-                  .anyMatch(owner -> groups.contains(owner.group()))) {
-            namespaces.add(namespace.get());
-          }
-          return true;
-        });
+    past.newestFirst((record, value) -> {
+      Optional<String> namespace = roots.object(record.key()).map(KubernetesKey::namespace);
+      if (namespace.isPresent()
+          && !namespaces.contains(namespace.get())
+          && ObjectMeta.of(value.read()).stream()
+              .flatMap(meta -> meta.owners().stream())
+              .anyMatch(owner -> groups.contains(owner.group()))) {
+        namespaces.add(namespace.get());
+      }
+      return true;
+    });
   }
 
   /** Whether the order writes no object of Kubernetes. */
@@ -72,12 +71,11 @@ final class Surroundings {
     return roots
         .object(key)
         .filter(id -> touchedRoots.contains(id.root()) && !id.resource().equals("events"))
-        .filter(
-            id ->
-                everywhere
-                    || id.namespace().isEmpty()
-                    || namespaces.contains(id.namespace())
-                    || resources.contains(id.resource()))
+        .filter(id ->
+            everywhere
+                || id.namespace().isEmpty()
+                || namespaces.contains(id.namespace())
+                || resources.contains(id.resource()))
         .isPresent();
   }
 }

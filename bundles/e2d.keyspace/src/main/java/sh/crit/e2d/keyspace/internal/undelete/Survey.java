@@ -120,12 +120,11 @@ final class Survey {
   }
 
   void forEachCandidate(KeyState.Visitor visitor) throws E2dException {
-    state.forEach(
-        (place, key) -> {
-          if (isCandidate(place)) {
-            visitor.take(place, key);
-          }
-        });
+    state.forEach((place, key) -> {
+      if (isCandidate(place)) {
+        visitor.take(place, key);
+      }
+    });
   }
 
   /** Sets the candidates that the latest review forbids. */
@@ -139,12 +138,11 @@ final class Survey {
 
   /** Passes on the keys that are to be written. */
   void forEachWrite(KeyState.Visitor visitor) throws E2dException {
-    forEachCandidate(
-        (place, key) -> {
-          if (!isLeftOut(place)) {
-            visitor.take(place, key);
-          }
-        });
+    forEachCandidate((place, key) -> {
+      if (!isLeftOut(place)) {
+        visitor.take(place, key);
+      }
+    });
   }
 
   KeyState state() {
@@ -187,18 +185,17 @@ final class Survey {
     KeyTally overwritten = new KeyTally();
     KeyTally leased = new KeyTally();
     Map<String, Long> resources = new TreeMap<>();
-    forEachWrite(
-        (place, key) -> {
-          (replaces(place) ? overwritten : returning).add(key.name());
-          if (key.lease() != 0) {
-            leased.add(key.name());
-          }
-          roots
-              .object(key.name())
-              .map(KubernetesKey::resource)
-              .filter(it -> resources.size() < MAX_RESOURCES || resources.containsKey(it))
-              .ifPresent(resource -> resources.merge(resource, 1L, Long::sum));
-        });
+    forEachWrite((place, key) -> {
+      (replaces(place) ? overwritten : returning).add(key.name());
+      if (key.lease() != 0) {
+        leased.add(key.name());
+      }
+      roots
+          .object(key.name())
+          .map(KubernetesKey::resource)
+          .filter(it -> resources.size() < MAX_RESOURCES || resources.containsKey(it))
+          .ifPresent(resource -> resources.merge(resource, 1L, Long::sum));
+    });
     List<String> lines = new ArrayList<>();
     overwritten.tell(
         lines, "overwrites ", ", and keeps the replaced values in a file on this node");

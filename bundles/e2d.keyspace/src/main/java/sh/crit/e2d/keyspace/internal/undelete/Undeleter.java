@@ -75,14 +75,13 @@ final class Undeleter implements Undeletions, AutoCloseable {
       Order.Undelete typed, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException {
     Request request = new Request(target.clusterId(), typed);
-    return alone(
-        () -> {
-          LiveKeys live = new LiveKeys(etcd, target.endpoints());
-          Optional<KeptPlan> seen = confirming ? kept(request) : Optional.empty();
-          KeptPlan plan =
-              seen.isPresent() ? seen.get() : keep(request, plan(request, live, target, progress));
-          return review(plan, live, target, progress);
-        });
+    return alone(() -> {
+      LiveKeys live = new LiveKeys(etcd, target.endpoints());
+      Optional<KeptPlan> seen = confirming ? kept(request) : Optional.empty();
+      KeptPlan plan =
+          seen.isPresent() ? seen.get() : keep(request, plan(request, live, target, progress));
+      return review(plan, live, target, progress);
+    });
   }
 
   private KeptPlan plan(Request request, LiveKeys live, Target target, Consumer<String> progress)
@@ -204,13 +203,12 @@ final class Undeleter implements Undeletions, AutoCloseable {
     String command = "e2d undelete " + order.selection().arguments() + " --overwrite --at ";
     return replaced
         .file()
-        .map(
-            file ->
-                "the replaced values are in "
-                    + file
-                    + ", and "
-                    + KeyNames.quote(command + file.getFileName())
-                    + " on this node restores them");
+        .map(file ->
+            "the replaced values are in "
+                + file
+                + ", and "
+                + KeyNames.quote(command + file.getFileName())
+                + " on this node restores them");
   }
 
   private synchronized Optional<KeptPlan> kept(Request request) {

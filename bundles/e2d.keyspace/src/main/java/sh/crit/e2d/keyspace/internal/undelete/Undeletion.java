@@ -25,11 +25,10 @@ record Undeletion(
     // A wrong command line is refused before the database is read.
     select(typed, KubernetesRoots.DEFAULT);
     RootFinder finder = new RootFinder();
-    past.newestFirst(
-        (record, value) -> {
-          finder.take(record.key(), value);
-          return true;
-        });
+    past.newestFirst((record, value) -> {
+      finder.take(record.key(), value);
+      return true;
+    });
     KubernetesRoots roots = finder.roots();
     KeySelection selection = select(typed, roots);
     if (!(typed.namespace() + typed.resource()).isEmpty()) {
@@ -55,12 +54,11 @@ record Undeletion(
   /** The same order with the roots that the keys of a state show, where none was known. */
   Undeletion withRootsOf(KeyState state) throws E2dException {
     RootFinder finder = new RootFinder();
-    state.forEach(
-        (place, key) -> {
-          if (role(key.name()) == KeyRole.PLAIN) {
-            finder.take(key.name(), () -> state.value(key));
-          }
-        });
+    state.forEach((place, key) -> {
+      if (role(key.name()) == KeyRole.PLAIN) {
+        finder.take(key.name(), () -> state.value(key));
+      }
+    });
     return new Undeletion(clusterId, typed, selection, roots.and(finder.roots()));
   }
 

@@ -114,10 +114,9 @@ final class Workloads {
   static boolean isFinished(ApiObject job) {
     return job.is("jobs")
         && job.fields().all("status:3.conditions:1").stream()
-            .anyMatch(
-                condition ->
-                    condition.text("type:1").matches("Complete|Failed")
-                        && condition.text("status:2").equals("True"));
+            .anyMatch(condition ->
+                condition.text("type:1").matches("Complete|Failed")
+                    && condition.text("status:2").equals("True"));
   }
 
   /** Which labels a controller adopts; empty for an object that adopts nothing by them alone. */
@@ -129,10 +128,9 @@ final class Workloads {
     boolean plain = controller.is("replicationcontrollers");
     Map<String, String> wanted = controller.fields().map(plain ? path : path + ".matchLabels:1");
     List<Fields> terms = plain ? List.of() : controller.fields().all(path + ".matchExpressions:2");
-    return Optional.of(
-        labels ->
-            labels.entrySet().containsAll(wanted.entrySet())
-                && terms.stream().allMatch(term -> holds(term, labels.get(term.text("key:1")))));
+    return Optional.of(labels ->
+        labels.entrySet().containsAll(wanted.entrySet())
+            && terms.stream().allMatch(term -> holds(term, labels.get(term.text("key:1")))));
   }
 
   private static boolean holds(Fields term, String label) {

@@ -172,28 +172,25 @@ final class GrowthWarning {
     return last.parts().stream()
         .max(Comparator.comparingLong(gain))
         .filter(part -> minutes > 0 && gain.applyAsLong(part) > Math.max(0, oldGain / 10))
-        .map(
-            part ->
-                "; %s has grown most, by %s in %s"
-                    .formatted(
-                        name(part),
-                        HumanText.size(gain.applyAsLong(part)),
-                        HumanText.seconds(60 * minutes)));
+        .map(part ->
+            "; %s has grown most, by %s in %s"
+                .formatted(
+                    name(part),
+                    HumanText.size(gain.applyAsLong(part)),
+                    HumanText.seconds(60 * minutes)));
   }
 
   private static Optional<String> written(UsageView view) {
     return Stream.concat(view.parts().stream(), view.busiestParts().stream())
         .filter(part -> part.growthBytesPerSecond() > 0)
         .max(Comparator.comparingDouble(Share::growthBytesPerSecond))
-        .map(
-            part ->
-                "; most was written to %s, %s in %s"
-                    .formatted(
-                        name(part),
-                        HumanText.size(
-                            Math.round(
-                                part.growthBytesPerSecond() * (double) view.watchedSeconds())),
-                        HumanText.seconds(view.watchedSeconds())));
+        .map(part ->
+            "; most was written to %s, %s in %s"
+                .formatted(
+                    name(part),
+                    HumanText.size(
+                        Math.round(part.growthBytesPerSecond() * (double) view.watchedSeconds())),
+                    HumanText.seconds(view.watchedSeconds())));
   }
 
   private void word(String facts, Share subject, long inUse) {

@@ -125,12 +125,11 @@ final class UsageService implements KeyUsage {
   /** Returns the newest count of a prefix, which may be a part of the count above it. */
   private Optional<Counted> earlier(String prefix) {
     List<Counted> found = new ArrayList<>();
-    answers.forEach(
-        (name, answer) -> {
-          KeyCount count = answer.counted.count;
-          Optional.ofNullable(name.equals(prefix) ? count : count.below().get(prefix))
-              .ifPresent(part -> found.add(new Counted(part, answer.counted.scan)));
-        });
+    answers.forEach((name, answer) -> {
+      KeyCount count = answer.counted.count;
+      Optional.ofNullable(name.equals(prefix) ? count : count.below().get(prefix))
+          .ifPresent(part -> found.add(new Counted(part, answer.counted.scan)));
+    });
     return found.stream().max(Comparator.comparingLong(each -> each.scan.endNanos));
   }
 

@@ -38,11 +38,10 @@ class CopyKeeperTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInSameThread()
-          .untilAsserted(
-              () -> {
-                assertTrue(keeper.turn(bench.history(), grown(bench)), "it watches");
-                assertEquals(last, keeper.copy().orElseThrow().revision());
-              });
+          .untilAsserted(() -> {
+            assertTrue(keeper.turn(bench.history(), grown(bench)), "it watches");
+            assertEquals(last, keeper.copy().orElseThrow().revision());
+          });
       assertEquals(next, keeper.copy().orElseThrow().backup().id());
     }
   }
@@ -74,11 +73,10 @@ class CopyKeeperTest {
     await()
         .atMost(Duration.ofMinutes(1))
         .pollInSameThread()
-        .until(
-            () -> {
-              records.turn(Optional.of(bench.history()));
-              return done.call();
-            });
+        .until(() -> {
+          records.turn(Optional.of(bench.history()));
+          return done.call();
+        });
   }
 
   private CopyKeeper keeper(PastBench bench, Path dir) {

@@ -73,11 +73,10 @@ class DeletionMonitorTest {
         "kv/txn",
         "{\"success\":"
             + IntStream.range(0, 120)
-                .mapToObj(
-                    i ->
-                        String.format(
-                            "{\"requestPut\":{\"key\":\"%s\",\"lease\":%s}}",
-                            RealEtcd.base64(prefix + i), lease))
+                .mapToObj(i ->
+                    String.format(
+                        "{\"requestPut\":{\"key\":\"%s\",\"lease\":%s}}",
+                        RealEtcd.base64(prefix + i), lease))
                 .toList()
             + "}");
   }

@@ -217,11 +217,10 @@ public final class PastBench implements AutoCloseable {
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(1))
         .pollInSameThread()
-        .until(
-            () -> {
-              recorder.turn(true);
-              return recorder.reach().stored() >= wanted;
-            });
+        .until(() -> {
+          recorder.turn(true);
+          return recorder.reach().stored() >= wanted;
+        });
     recorder.end();
   }
 

@@ -75,13 +75,12 @@ class PastTest {
 
   private static String rows(ChangesView view) {
     return view.changes().stream()
-        .map(
-            row ->
-                row.kind()
-                    + " "
-                    + row.key()
-                    + row.previous().map(value -> " -" + value.content()).orElse("")
-                    + row.value().map(value -> " +" + value.content()).orElse(""))
+        .map(row ->
+            row.kind()
+                + " "
+                + row.key()
+                + row.previous().map(value -> " -" + value.content()).orElse("")
+                + row.value().map(value -> " +" + value.content()).orElse(""))
         .collect(Collectors.joining(", "));
   }
 

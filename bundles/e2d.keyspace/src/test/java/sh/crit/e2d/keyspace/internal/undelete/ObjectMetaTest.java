@@ -45,7 +45,8 @@ class ObjectMetaTest {
       """
       {"data":{"metadata":{"uid":"x"}},"metadata":{"deletionTimestamp":"2026","labels":{"uid":"y"},
       "ownerReferences":[{"apiVersion":"batch/v1","controller":true,"kind":"Job","name":"j",
-      "uid":"u0"}],"uid":"u1"}}""";
+      "uid":"u0"}],"uid":"u1"}}\
+      """;
 
   private static String field(int number, String content) {
     return "" + (char) (number * 8 + 2) + (char) content.length() + content;

@@ -89,13 +89,12 @@ class UsageTest {
     etcd.call(
         "kv/txn",
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    "{\"request_put\":{\"key\":\""
-                        + RealEtcd.base64(key.apply(i))
-                        + "\",\"value\":\""
-                        + value
-                        + "\"}}")
+            .mapToObj(i ->
+                "{\"request_put\":{\"key\":\""
+                    + RealEtcd.base64(key.apply(i))
+                    + "\",\"value\":\""
+                    + value
+                    + "\"}}")
             .collect(Collectors.joining(",", "{\"success\":[", "]}")));
   }
 

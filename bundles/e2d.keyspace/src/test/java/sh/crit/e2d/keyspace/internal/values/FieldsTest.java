@@ -20,7 +20,8 @@ class FieldsTest {
   private static final String JSON =
       """
       {"apiVersion":"v1", "text":"\\"}]\\\\", "kind":"K",
-       "spec": {"l":["a", "b"], "m":{"k":"v"}, "z":null, "n":300}}""";
+       "spec": {"l":["a", "b"], "m":{"k":"v"}, "z":null, "n":300}}\
+      """;
   private static final List<String> ENCODINGS = List.of(PROTOBUF, CBOR, JSON);
 
   private static Bytes bytes(String value) {

@@ -144,11 +144,10 @@ public final class ShellClient {
     String etcd =
         NodeProcesses.etcds(files).stream()
             .findFirst()
-            .map(
-                process ->
-                    "; etcd (process "
-                        + process.pid()
-                        + ") keeps serving: bin/start adopts it, bin/stop stops it")
+            .map(process ->
+                "; etcd (process "
+                    + process.pid()
+                    + ") keeps serving: bin/start adopts it, bin/stop stops it")
             .orElse("");
     return new E2dException(
         ErrorCode.UNREACHABLE, "client.shell", "control socket", "e2d exited" + etcd, e);

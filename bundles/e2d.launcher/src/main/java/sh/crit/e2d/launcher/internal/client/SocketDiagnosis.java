@@ -66,12 +66,11 @@ final class SocketDiagnosis {
     String etcd =
         NodeProcesses.etcds(files).stream()
             .findFirst()
-            .map(
-                process ->
-                    ", but its etcd is (process "
-                        + process.pid()
-                        + "); "
-                        + (service ? SERVICE : "bin/start adopts it, bin/stop stops it"))
+            .map(process ->
+                ", but its etcd is (process "
+                    + process.pid()
+                    + "); "
+                    + (service ? SERVICE : "bin/start adopts it, bin/stop stops it"))
             .orElse("; " + (service ? SERVICE : "bin/start starts it"));
     return new E2dException(
         ErrorCode.NOT_RUNNING,

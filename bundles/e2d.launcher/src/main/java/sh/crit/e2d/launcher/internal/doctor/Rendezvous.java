@@ -86,10 +86,9 @@ public final class Rendezvous {
         peers.stream()
             .distinct()
             .filter(peer -> !isOwn(peer))
-            .map(
-                peer ->
-                    new FutureTask<>(
-                        () -> new Visit(self, timers, presumedPorts(peer)).until(deadline)))
+            .map(peer ->
+                new FutureTask<>(
+                    () -> new Visit(self, timers, presumedPorts(peer)).until(deadline)))
             .toList();
     visits.forEach(visit -> DaemonThreads.named("e2d-doctor").newThread(visit).start());
     List<Visit.Report> reports = new ArrayList<>();

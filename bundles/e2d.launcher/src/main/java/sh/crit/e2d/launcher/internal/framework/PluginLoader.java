@@ -92,13 +92,12 @@ public final class PluginLoader implements StorageProvider, ConfigurationListene
     context = framework;
     storage = framework.registerService(StorageProvider.class, this, schemes());
     framework.registerService(ConfigurationListener.class, this, null);
-    framework.addBundleListener(
-        event -> {
-          // It may have been the plugin that was preferred to the available one.
-          if (event.getType() == BundleEvent.UNINSTALLED) {
-            loadDiscovery();
-          }
-        });
+    framework.addBundleListener(event -> {
+      // It may have been the plugin that was preferred to the available one.
+      if (event.getType() == BundleEvent.UNINSTALLED) {
+        loadDiscovery();
+      }
+    });
     loadDiscovery();
   }
 

@@ -100,10 +100,9 @@ final class DataDisks {
             .toList();
     return record(disks, unprotected)
         .filter(problem -> !unprotected.isEmpty())
-        .map(
-            problem ->
-                "e2d cannot record that its data is on the disk at %s (%s), so it would start without its data if that disk were not mounted; add the disk to %s"
-                    .formatted(unprotected.get(0), problem, mounts.table()));
+        .map(problem ->
+            "e2d cannot record that its data is on the disk at %s (%s), so it would start without its data if that disk were not mounted; add the disk to %s"
+                .formatted(unprotected.get(0), problem, mounts.table()));
   }
 
   /** Returns why the disks could not be recorded. A record on one of them would be of no use. */

@@ -101,13 +101,12 @@ public final class DataLocation {
   private Optional<Awaited> leftBehind(NodeMemory.Fact lastDataDir) {
     return previous(lastDataDir)
         .filter(this::hasDataLeft)
-        .map(
-            previous ->
-                WaitingState.DATA_LEFT_BEHIND.of(
-                    previous.dataDir(),
-                    files.dataDir(),
-                    Files.exists(files.database()) ? "other data or an incomplete copy" : "no data",
-                    commandToForget()));
+        .map(previous ->
+            WaitingState.DATA_LEFT_BEHIND.of(
+                previous.dataDir(),
+                files.dataDir(),
+                Files.exists(files.database()) ? "other data or an incomplete copy" : "no data",
+                commandToForget()));
   }
 
   private String commandToForget() {
@@ -139,11 +138,10 @@ public final class DataLocation {
     try (Stream<Path> all = Files.walk(previous.member(), FileVisitOption.FOLLOW_LINKS)) {
       return Stream.concat(all, Stream.of(previous.state()))
           .filter(Files::isRegularFile)
-          .allMatch(
-              original ->
-                  isCopyOf(
-                      original.toFile(),
-                      files.dataDir().resolve(previous.dataDir().relativize(original)).toFile()));
+          .allMatch(original ->
+              isCopyOf(
+                  original.toFile(),
+                  files.dataDir().resolve(previous.dataDir().relativize(original)).toFile()));
     } catch (IOException | UncheckedIOException e) {
       return false;
     }
@@ -180,11 +178,10 @@ public final class DataLocation {
         fact.keep(files.dataDir().toString());
       }
     } catch (IOException e) {
-      return warning.or(
-          () ->
-              Optional.of(
-                  "e2d cannot record where its data is (%s), so it would not notice a change of dataDir or an emptied directory; set XDG_STATE_HOME to a writable directory"
-                      .formatted(FileErrors.fileAndReason(e))));
+      return warning.or(() ->
+          Optional.of(
+              "e2d cannot record where its data is (%s), so it would not notice a change of dataDir or an emptied directory; set XDG_STATE_HOME to a writable directory"
+                  .formatted(FileErrors.fileAndReason(e))));
     }
     return warning;
   }

@@ -147,11 +147,10 @@ public final class NodeRun {
   private static String etcdThatStays(NodeFiles files) throws E2dException {
     return new OrphanedEtcd(files)
         .find()
-        .map(
-            process ->
-                "; etcd (process "
-                    + process.pid()
-                    + ") keeps serving: bin/start adopts it, bin/stop stops it")
+        .map(process ->
+            "; etcd (process "
+                + process.pid()
+                + ") keeps serving: bin/start adopts it, bin/stop stops it")
         .orElse("");
   }
 

@@ -76,9 +76,8 @@ final class OrderlyStop {
   private String etcdThatStays() {
     try {
       return etcd.find()
-          .map(
-              process ->
-                  "; etcd (process " + process.pid() + ") keeps running until the next start")
+          .map(process ->
+              "; etcd (process " + process.pid() + ") keeps running until the next start")
           .orElse("");
     } catch (E2dException e) {
       return "; " + e.getMessage();

@@ -42,12 +42,10 @@ final class OwnerRecordCheck {
       Proxies.ofEnvironment();
     }
     task =
-        new FutureTask<>(
-            () ->
-                bookmark.isPresent()
-                    ? compare(bookmark.get())
-                    : none(
-                        "the last run has saved no usable link to the owner's record in the store"));
+        new FutureTask<>(() ->
+            bookmark.isPresent()
+                ? compare(bookmark.get())
+                : none("the last run has saved no usable link to the owner's record in the store"));
     Thread thread = new Thread(task, "e2d-owner");
     thread.setDaemon(true);
     thread.start();

@@ -154,10 +154,9 @@ public record Readiness(
     return !awaits(WaitingState.OVERDUE)
         && waitingFor.stream().noneMatch(each -> each.contains("e2d bootstrap --new"))
         && waitingFor.stream()
-            .anyMatch(
-                each ->
-                    each.contains(BackupState.STILL_READ)
-                        || each.contains(BackupState.TO_FINISH_READING));
+            .anyMatch(each ->
+                each.contains(BackupState.STILL_READ)
+                    || each.contains(BackupState.TO_FINISH_READING));
   }
 
   /**

@@ -113,10 +113,9 @@ public final class StartWait {
       return Optional.empty();
     }
     return data.get()
-        .or(
-            () ->
-                Optional.of(WaitingState.OWN_NAME.of("the host in its configuration"))
-                    .filter(any -> Files.exists(files.database())))
+        .or(() ->
+            Optional.of(WaitingState.OWN_NAME.of("the host in its configuration"))
+                .filter(any -> Files.exists(files.database())))
         .map(this::waiting);
   }
 

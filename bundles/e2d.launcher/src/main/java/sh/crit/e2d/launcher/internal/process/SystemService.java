@@ -74,10 +74,8 @@ public final class SystemService {
     this.properties = properties;
     values("Environment")
         .flatMap(line -> WORD.matcher(line).results())
-        .forEach(
-            word ->
-                variables.putAll(
-                    EnvironmentFile.parse(Objects.toString(word.group(1), word.group()))));
+        .forEach(word ->
+            variables.putAll(EnvironmentFile.parse(Objects.toString(word.group(1), word.group()))));
     values("EnvironmentFiles")
         .map(file -> Path.of(file.replaceFirst(" \\(ignore_errors=\\w+\\)$", "")))
         .forEach(file -> variables.putAll(EnvironmentFile.read(file)));

@@ -104,19 +104,17 @@ class EtcdFirstTest {
   private static ServerSocket member(String answer) throws IOException {
     ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     Thread thread =
-        new Thread(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket client = server.accept()) {
-                  client.getInputStream().readNBytes(4);
-                  client.getOutputStream().write(answer.getBytes(US_ASCII));
-                  client.getInputStream().readAllBytes();
-                } catch (IOException e) {
-                  LoggerFactory.getLogger(EtcdFirstTest.class)
-                      .debug("nobody waits for the answer", e);
-                }
-              }
-            });
+        new Thread(() -> {
+          while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+              client.getInputStream().readNBytes(4);
+              client.getOutputStream().write(answer.getBytes(US_ASCII));
+              client.getInputStream().readAllBytes();
+            } catch (IOException e) {
+              LoggerFactory.getLogger(EtcdFirstTest.class).debug("nobody waits for the answer", e);
+            }
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return server;

@@ -52,12 +52,11 @@ public record BundleIdentity(
       if (clause.paths().contains(SERVICE)) {
         clause
             .parameters()
-            .forEach(
-                (name, value) -> {
-                  if (name.equals(OBJECT_CLASS) || name.startsWith(OBJECT_CLASS + ":")) {
-                    Arrays.stream(value.split(",")).forEach(s -> all.add("the service " + s));
-                  }
-                });
+            .forEach((name, value) -> {
+              if (name.equals(OBJECT_CLASS) || name.startsWith(OBJECT_CLASS + ":")) {
+                Arrays.stream(value.split(",")).forEach(s -> all.add("the service " + s));
+              }
+            });
       }
     }
     Clauses.of(headers.apply(Constants.EXPORT_PACKAGE))

@@ -180,18 +180,16 @@ public final class Deployer {
   public Optional<String> conflict(BundleIdentity plugin) {
     return shipped.all().stream()
         .filter(bundle -> !plugin.symbolicName().equals(bundle.getSymbolicName()))
-        .flatMap(
-            bundle ->
-                BundleIdentity.provides(header -> bundle.getHeaders("").get(header)).stream()
-                    .filter(plugin.provides()::contains)
-                    .map(
-                        what ->
-                            "provides "
-                                + what
-                                + ", as "
-                                + bundle.getSymbolicName()
-                                + " of e2d does; to replace that one, give the bundle its name"
-                                + " (Bundle-SymbolicName), otherwise provide another name"))
+        .flatMap(bundle ->
+            BundleIdentity.provides(header -> bundle.getHeaders("").get(header)).stream()
+                .filter(plugin.provides()::contains)
+                .map(what ->
+                    "provides "
+                        + what
+                        + ", as "
+                        + bundle.getSymbolicName()
+                        + " of e2d does; to replace that one, give the bundle its name"
+                        + " (Bundle-SymbolicName), otherwise provide another name"))
         .findFirst();
   }
 

@@ -74,11 +74,10 @@ final class TimeLimitedCalls {
 
   private void run(String name, Call call) throws BundleException, TimeoutException {
     FutureTask<Void> task =
-        new FutureTask<>(
-            () -> {
-              call.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          call.run();
+          return null;
+        });
     DaemonThreads.start("e2d-plugin-" + name, task);
     try {
       task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

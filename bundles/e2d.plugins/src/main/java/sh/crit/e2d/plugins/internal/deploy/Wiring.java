@@ -88,12 +88,11 @@ final class Wiring {
     return MissingRequirements.of(bundle, framework)
         .<ChangeResult>map(
             what -> new ChangeResult.Waiting("lacks " + what + "; waiting for a plugin that does"))
-        .orElseGet(
-            () ->
-                new ChangeResult.Failed(
-                    "cannot be resolved: "
-                        + e.map(Wiring::cause)
-                            .orElse("its requirements conflict with the installed bundles")));
+        .orElseGet(() ->
+            new ChangeResult.Failed(
+                "cannot be resolved: "
+                    + e.map(Wiring::cause)
+                        .orElse("its requirements conflict with the installed bundles")));
   }
 
   /** Installs a bundle without starting it. */

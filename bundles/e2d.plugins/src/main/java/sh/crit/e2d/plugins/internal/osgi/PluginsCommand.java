@@ -51,17 +51,16 @@ public final class PluginsCommand implements Command {
   private static TextTable table(List<PluginView> plugins, TextLayout screen) {
     TextTable table =
         new TextTable(List.of("NAME", "VERSION", "STATE", "PROVIDES", "FILE", "REPLACES", "SINCE"));
-    plugins.forEach(
-        p ->
-            table.row(
-                tone(p),
-                p.name(),
-                p.version(),
-                p.state().name().toLowerCase(Locale.ROOT),
-                String.join(", ", p.provides()),
-                p.file(),
-                p.replaces(),
-                screen.time(p.since())));
+    plugins.forEach(p ->
+        table.row(
+            tone(p),
+            p.name(),
+            p.version(),
+            p.state().name().toLowerCase(Locale.ROOT),
+            String.join(", ", p.provides()),
+            p.file(),
+            p.replaces(),
+            screen.time(p.since())));
     return table;
   }
 

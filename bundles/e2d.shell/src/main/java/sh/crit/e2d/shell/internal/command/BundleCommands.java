@@ -93,12 +93,11 @@ public final class BundleCommands implements CommandSource {
       headers = now;
       catalog.refused().stream()
           .filter(each -> !before.contains(each))
-          .forEach(
-              each ->
-                  LOG.warn(
-                      "the command '{}' of {} is left out: its name is taken, or is not one or two words in lower case",
-                      each.name(),
-                      each.className()));
+          .forEach(each ->
+              LOG.warn(
+                  "the command '{}' of {} is left out: its name is taken, or is not one or two words in lower case",
+                  each.name(),
+                  each.className()));
     }
     return catalog;
   }

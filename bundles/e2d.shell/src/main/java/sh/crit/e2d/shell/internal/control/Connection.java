@@ -1,8 +1,10 @@
 package sh.crit.e2d.shell.internal.control;
 
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -14,8 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
-import java.io.BufferedInputStream;
-import java.nio.channels.Channels;
 
 /**
  * One client. This thread reads from it as long as it is connected, while another one runs the
@@ -47,7 +47,8 @@ final class Connection implements AutoCloseable {
   void serve(ScheduledExecutorService timer, long millis) {
     ScheduledFuture<?> deadline = timer.schedule(this::close, millis, TimeUnit.MILLISECONDS);
     try {
-      DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
+      DataInputStream in =
+          new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
       Request request = Request.read(in);
       if (deadline.cancel(false)) {
         frames.accept();

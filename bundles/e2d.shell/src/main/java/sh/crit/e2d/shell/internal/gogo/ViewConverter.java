@@ -59,11 +59,10 @@ public final class ViewConverter implements Converter {
     int width = fields.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
     StringJoiner text =
         level == INSPECT ? new StringJoiner("\n") : new StringJoiner(", ", "{", "}");
-    fields.forEach(
-        (name, value) -> {
-          String gap = level == INSPECT ? " ".repeat(width - name.length()) : "=";
-          text.add((name + gap + TextLayout.clean(session.format(value, LINE).toString())).strip());
-        });
+    fields.forEach((name, value) -> {
+      String gap = level == INSPECT ? " ".repeat(width - name.length()) : "=";
+      text.add((name + gap + TextLayout.clean(session.format(value, LINE).toString())).strip());
+    });
     return text.toString();
   }
 

@@ -24,12 +24,11 @@ record BundleUpdate(Function update) implements Function {
             .getBundle(0)
             .adapt(FrameworkWiring.class);
     FutureTask<Object> task =
-        new FutureTask<>(
-            () -> {
-              Object answer = update.execute(session, arguments);
-              wiring.refreshBundles(null);
-              return answer;
-            });
+        new FutureTask<>(() -> {
+          Object answer = update.execute(session, arguments);
+          wiring.refreshBundles(null);
+          return answer;
+        });
     DaemonThreads.start("e2d-bundle-update", task);
     try {
       return task.get();

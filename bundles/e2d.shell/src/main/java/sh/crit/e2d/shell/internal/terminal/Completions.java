@@ -54,17 +54,13 @@ final class Completions {
       String condition = TYPED + " '" + command.name() + "'";
       catalog.flags(command).stream()
           .filter(flag -> !flag.help().isEmpty())
-          .forEach(
-              flag ->
-                  data.add(
-                      new CompletionData(List.of(flag.longName()), flag.help(), null, condition)));
+          .forEach(flag ->
+              data.add(new CompletionData(List.of(flag.longName()), flag.help(), null, condition)));
     }
     catalog
         .aliases()
-        .forEach(
-            (alias, name) ->
-                all.put(
-                    GogoCommands.SCOPE + ":" + alias, all.get(GogoCommands.SCOPE + ":" + name)));
+        .forEach((alias, name) ->
+            all.put(GogoCommands.SCOPE + ":" + alias, all.get(GogoCommands.SCOPE + ":" + name)));
     all.putIfAbsent(
         GogoCommands.SCOPE + ":e2d", List.of(new CompletionData(null, null, OFFERS, null)));
     // JLine may take "help" for the command of that name in any scope.
@@ -94,16 +90,15 @@ final class Completions {
         .complete(before(line), line.word().substring(0, line.wordCursor()))
         .words()
         .stream()
-        .map(
-            offer ->
-                new Candidate(
-                    offer.word(),
-                    offer.word(),
-                    null,
-                    offer.help().isEmpty() ? null : offer.help(),
-                    null,
-                    null,
-                    true))
+        .map(offer ->
+            new Candidate(
+                offer.word(),
+                offer.word(),
+                null,
+                offer.help().isEmpty() ? null : offer.help(),
+                null,
+                null,
+                true))
         .toList();
   }
 }

@@ -89,18 +89,17 @@ final class WritingParts {
     repair = new BackupRepair(settings, majority, runner, scheduler, survey, timing);
     users = users();
     check =
-        recording.map(
-            loop ->
-                new RecordingCheck(
-                    settings,
-                    known,
-                    member,
-                    store.chunks,
-                    store.history,
-                    duty,
-                    loop,
-                    scheduler::report,
-                    timing));
+        recording.map(loop ->
+            new RecordingCheck(
+                settings,
+                known,
+                member,
+                store.chunks,
+                store.history,
+                duty,
+                loop,
+                scheduler::report,
+                timing));
   }
 
   private UsersCheck users() {
@@ -139,11 +138,10 @@ final class WritingParts {
     made.watchUsers(store.users);
     made.measureBacklogIn(settings.database());
     made.discardWhile(() -> majority.isContradicted() || store.history.isUnknown());
-    made.onLoss(
-        what -> {
-          known.status().happened(what);
-          queue.request(BackupCause.CHANGES_BROKEN);
-        });
+    made.onLoss(what -> {
+      known.status().happened(what);
+      queue.request(BackupCause.CHANGES_BROKEN);
+    });
     made.onRollback(store.history::reportRollback);
     return made;
   }

@@ -207,11 +207,8 @@ public record BackupObjectNames(String newest) {
   public Optional<Place> place(String name) {
     return match(changes(), CHUNK, name)
         .map(m -> place(m, m.group(2)))
-        .or(
-            () ->
-                match(changes(), MERGED, name)
-                    .map(m -> place(m, m.group(4)))
-                    .filter(Place::isMerged));
+        .or(() ->
+            match(changes(), MERGED, name).map(m -> place(m, m.group(4))).filter(Place::isMerged));
   }
 
   private static Place place(Matcher name, String last) {

@@ -81,12 +81,11 @@ public record Listing(
    */
   public Optional<Entry> lastOfRunningEtcd() {
     return best()
-        .flatMap(
-            newest ->
-                entries.stream()
-                    .filter(newest::sameTimeline)
-                    .filter(e -> e.origin().etcdVersion().matches("\\d+\\.\\d+\\.[1-9].*"))
-                    .max(Comparator.comparingLong(e -> e.origin().index())));
+        .flatMap(newest ->
+            entries.stream()
+                .filter(newest::sameTimeline)
+                .filter(e -> e.origin().etcdVersion().matches("\\d+\\.\\d+\\.[1-9].*"))
+                .max(Comparator.comparingLong(e -> e.origin().index())));
   }
 
   public Listing seenFrom(Viewpoint other) {
@@ -114,18 +113,17 @@ public record Listing(
   public Optional<OwnerRecord.History> history() {
     return head()
         .map(Entry::origin)
-        .map(
-            head -> {
-              Set<Long> ancestors = new LinkedHashSet<>();
-              long former = head.timeline().follows();
-              while (former != 0 && former != head.clusterId() && ancestors.add(former)) {
-                former = lastOwnedBy(former).map(e -> e.origin().timeline().follows()).orElse(0L);
-              }
-              return new OwnerRecord.History(
-                  head.party(),
-                  head.timeline().number(),
-                  ancestors.stream().map(id -> Party.of(id, 0, "")).toList());
-            });
+        .map(head -> {
+          Set<Long> ancestors = new LinkedHashSet<>();
+          long former = head.timeline().follows();
+          while (former != 0 && former != head.clusterId() && ancestors.add(former)) {
+            former = lastOwnedBy(former).map(e -> e.origin().timeline().follows()).orElse(0L);
+          }
+          return new OwnerRecord.History(
+              head.party(),
+              head.timeline().number(),
+              ancestors.stream().map(id -> Party.of(id, 0, "")).toList());
+        });
   }
 
   /** Returns the last diverged backup with the head's cluster ID that the reader may have made. */
@@ -158,10 +156,8 @@ public record Listing(
     Timeline own = backup.origin().timeline();
     return own.diverged()
         && entries.stream()
-            .filter(
-                e ->
-                    !e.origin().timeline().diverged()
-                        && e.origin().timeline().number() <= own.number())
+            .filter(e ->
+                !e.origin().timeline().diverged() && e.origin().timeline().number() <= own.number())
             .max(BY_TIMELINE)
             .filter(backup::sameCluster)
             .isPresent();
@@ -210,11 +206,10 @@ public record Listing(
     return latestFirst(member.clusterId()).stream()
         .takeWhile(e -> !e.agreement().agreed().contains(member.memberId()))
         .filter(Entry::isDescribed)
-        .filter(
-            e ->
-                e.agreement().member() == 0
-                    ? e.origin().node().equals(member.name())
-                    : e.agreement().member() == member.memberId())
+        .filter(e ->
+            e.agreement().member() == 0
+                ? e.origin().node().equals(member.name())
+                : e.agreement().member() == member.memberId())
         .toList();
   }
 

@@ -77,14 +77,13 @@ public final class PendingMarks {
       DurableFile.replace(
           file,
           pending.stream()
-              .map(
-                  each ->
-                      HexId.format(each.clusterId())
-                          + " "
-                          + HexId.format(each.memberId())
-                          + " "
-                          + each.name()
-                          + "\n")
+              .map(each ->
+                  HexId.format(each.clusterId())
+                      + " "
+                      + HexId.format(each.memberId())
+                      + " "
+                      + each.name()
+                      + "\n")
               .collect(Collectors.joining()));
     } catch (IOException e) {
       LOG.warn(

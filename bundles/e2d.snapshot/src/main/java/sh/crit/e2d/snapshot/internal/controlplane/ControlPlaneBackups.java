@@ -71,13 +71,12 @@ public final class ControlPlaneBackups {
 
   private ControlPlanes service() throws E2dException {
     return Optional.ofNullable(planes.get())
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.FAILED,
-                    SealedFiles.OPERATION,
-                    "e2d.keyspace",
-                    "the bundle e2d.keyspace is not active"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.FAILED,
+                SealedFiles.OPERATION,
+                "e2d.keyspace",
+                "the bundle e2d.keyspace is not active"));
   }
 
   /** Starts a companion's loop, and returns what stops it. */
@@ -151,10 +150,9 @@ public final class ControlPlaneBackups {
     List<String> notes = new ArrayList<>(choice.notes());
     List<FileVersion> newer =
         versions.stream()
-            .filter(
-                v ->
-                    v.machine().equals(choice.version().machine())
-                        && v.time().isAfter(choice.version().time()))
+            .filter(v ->
+                v.machine().equals(choice.version().machine())
+                    && v.time().isAfter(choice.version().time()))
             .max(Comparator.comparing(FileVersion::time))
             .stream()
             .toList();

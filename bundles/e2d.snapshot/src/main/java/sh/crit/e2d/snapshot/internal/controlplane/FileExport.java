@@ -89,10 +89,8 @@ final class FileExport {
     Matcher minor = MINOR_VERSION.matcher(etcdVersion);
     String folder = minor.lookingAt() ? minor.group() : "";
     return Stream.ofNullable(System.getProperty("e2d.home"))
-        .flatMap(
-            home ->
-                Stream.of(
-                    Path.of(home, "etcd", folder, "etcdutl"), Path.of(home, "etcd", "etcdutl")))
+        .flatMap(home ->
+            Stream.of(Path.of(home, "etcd", folder, "etcdutl"), Path.of(home, "etcd", "etcdutl")))
         .filter(Files::isExecutable)
         .map(tool -> tool.toAbsolutePath().normalize())
         .findFirst()

@@ -32,12 +32,11 @@ record FileVersion(long clusterId, String machine, Instant time) {
     return catalog.store().list(folder).stream()
         .map(object -> NAME.matcher(object.name().substring(folder.length())))
         .filter(Matcher::matches)
-        .map(
-            name ->
-                new FileVersion(
-                    Long.parseUnsignedLong(name.group(1), 16),
-                    name.group(2),
-                    Instant.ofEpochSecond(Long.parseLong(name.group(3)))))
+        .map(name ->
+            new FileVersion(
+                Long.parseUnsignedLong(name.group(1), 16),
+                name.group(2),
+                Instant.ofEpochSecond(Long.parseLong(name.group(3)))))
         .toList();
   }
 

@@ -52,9 +52,8 @@ public record ChangeRetention(Duration period, Points points) {
             begin, before.stream().filter(e -> !e.origin().timeline().diverged()));
     return Stream.concat(
             current.stream(), listing.entries().stream().filter(e -> e.time().isAfter(begin)))
-        .flatMap(
-            live ->
-                TimedPoints.lastBefore(begin, before.stream().filter(live::sameTimeline)).stream())
+        .flatMap(live ->
+            TimedPoints.lastBefore(begin, before.stream().filter(live::sameTimeline)).stream())
         .distinct()
         .toList();
   }
@@ -67,10 +66,8 @@ public record ChangeRetention(Duration period, Points points) {
       Entry backup, Listing listing, Map<String, ChainFolder> folders) {
     return Optional.ofNullable(folders.get(backup.id())).flatMap(ChainFolder::last).isPresent()
         || listing.entries().stream()
-            .anyMatch(
-                later ->
-                    follows(later, backup)
-                        && later.origin().revision() == backup.origin().revision());
+            .anyMatch(later ->
+                follows(later, backup) && later.origin().revision() == backup.origin().revision());
   }
 
   private static boolean follows(Entry later, Entry earlier) {

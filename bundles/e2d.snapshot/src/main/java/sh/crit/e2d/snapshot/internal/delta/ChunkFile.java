@@ -45,12 +45,11 @@ final class ChunkFile implements AutoCloseable {
 
   /** Downloads and checks a chunk, a second time if it seems damaged. */
   Copy download(ChunkStore chunks, Store store, String object) throws E2dException {
-    return Failures.rereadIfDamaged(
-        () -> {
-          Copy copy = new Copy();
-          copy.chunk = chunks.read(store, object, copy);
-          return copy;
-        });
+    return Failures.rereadIfDamaged(() -> {
+      Copy copy = new Copy();
+      copy.chunk = chunks.read(store, object, copy);
+      return copy;
+    });
   }
 
   private synchronized int allocate() throws IOException {

@@ -211,12 +211,11 @@ public final class ChunkIndex {
       Failures.rethrowUnless(why, ErrorCode.NOT_FOUND);
     }
     // All chunks after a backup have the same key.
-    pieces.removeIf(
-        other ->
-            other.equals(piece)
-                || (Failures.isAboutKey(why)
-                    && other.base().equals(piece.base())
-                    && other.from() > piece.from()));
+    pieces.removeIf(other ->
+        other.equals(piece)
+            || (Failures.isAboutKey(why)
+                && other.base().equals(piece.base())
+                && other.from() > piece.from()));
     problems.add(why.getMessage());
   }
 
@@ -242,17 +241,16 @@ public final class ChunkIndex {
   private void readTimes(Piece piece) throws E2dException {
     try {
       Times times =
-          Failures.rereadIfDamaged(
-              () -> {
-                LongStream.Builder millis = LongStream.builder();
-                Chunk chunk =
-                    chunks.read(
-                        catalog.store(),
-                        piece.object(),
-                        revision -> millis.add(revision.observed().toEpochMilli()));
-                requireFit(piece, chunk, Optional.empty());
-                return new Times(piece.from(), millis.build().toArray());
-              });
+          Failures.rereadIfDamaged(() -> {
+            LongStream.Builder millis = LongStream.builder();
+            Chunk chunk =
+                chunks.read(
+                    catalog.store(),
+                    piece.object(),
+                    revision -> millis.add(revision.observed().toEpochMilli()));
+            requireFit(piece, chunk, Optional.empty());
+            return new Times(piece.from(), millis.build().toArray());
+          });
       timed.add(times);
       if (timed.size() > MAX_TIMED) {
         timed.remove(0);

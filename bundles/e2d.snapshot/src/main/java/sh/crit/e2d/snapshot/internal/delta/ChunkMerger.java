@@ -124,10 +124,9 @@ public final class ChunkMerger {
   private static boolean isTidy(ChainFolder folder) {
     long small =
         folder.all().stream()
-            .filter(
-                chunk ->
-                    !chunk.place().isMerged()
-                        && chunk.object().size() < MergedChunks.MAX_BYTES / MergePlan.FAN)
+            .filter(chunk ->
+                !chunk.place().isMerged()
+                    && chunk.object().size() < MergedChunks.MAX_BYTES / MergePlan.FAN)
             .count();
     return small <= MergePlan.FAN && folder.all().size() == folder.widest().size();
   }
@@ -144,11 +143,10 @@ public final class ChunkMerger {
             aged, chunk -> Math.max(chunk.bytes(), listed.get(chunk.object()).object().size()));
     List<Chunk> unfinished =
         aged.stream()
-            .filter(
-                chunk ->
-                    refusal.isEmpty()
-                        && chunk.place().isMerged()
-                        && !folder.within(chunk.place()).isEmpty())
+            .filter(chunk ->
+                refusal.isEmpty()
+                    && chunk.place().isMerged()
+                    && !folder.within(chunk.place()).isEmpty())
             .toList();
     if (groups.isEmpty() && unfinished.isEmpty()) {
       return false;

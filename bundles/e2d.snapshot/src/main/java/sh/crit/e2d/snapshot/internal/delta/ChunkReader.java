@@ -71,11 +71,10 @@ final class ChunkReader {
    * @throws UnusableObjectException SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED
    */
   Chunk read(String object, boolean sealed, Sink sink) throws IOException, E2dException {
-    plain.passTo(
-        (bytes, offset, length) -> {
-          sha256.update(bytes, offset, length);
-          sink.content(bytes, offset, length);
-        });
+    plain.passTo((bytes, offset, length) -> {
+      sha256.update(bytes, offset, length);
+      sink.content(bytes, offset, length);
+    });
     try {
       Chunk.Head head = head();
       records(head, sink);

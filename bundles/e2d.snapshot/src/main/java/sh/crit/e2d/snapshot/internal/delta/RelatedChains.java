@@ -59,10 +59,9 @@ record RelatedChains(Chains chains) {
       Optional<ChainFolder.Listed> listed =
           Optional.ofNullable(folders.get(other.id())).flatMap(ChainFolder::last);
       (recent.contains(other) ? withUnlisted(catalog, other, listed) : listed)
-          .filter(
-              last ->
-                  last.place().from() > base.origin().revision()
-                      || !last.object().modified().isBefore(since))
+          .filter(last ->
+              last.place().from() > base.origin().revision()
+                  || !last.object().modified().isBefore(since))
           .ifPresent(last -> recorded.put(other, last));
     }
     return recorded;

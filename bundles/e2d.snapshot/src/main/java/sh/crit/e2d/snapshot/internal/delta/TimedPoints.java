@@ -98,11 +98,10 @@ public final class TimedPoints {
           .filter(e -> e.time().isAfter(time) && state.replays())
           .map(Entry::time)
           .min(Comparator.naturalOrder())
-          .map(
-              next ->
-                  ("the store lacks the changes between %s and the backup of %s,"
-                          + " so this state may lack writes")
-                      .formatted(HumanText.time(last), HumanText.time(next)));
+          .map(next ->
+              ("the store lacks the changes between %s and the backup of %s,"
+                      + " so this state may lack writes")
+                  .formatted(HumanText.time(last), HumanText.time(next)));
     }
     Optional<Instant> next = written(new Point(chain, state.revision() + 1, true));
     return next.flatMap(end -> new RecordingPause(last, end).note(time));
@@ -180,14 +179,11 @@ public final class TimedPoints {
   /** The backups of the same cluster as the newest one, without those of its clones. */
   private Stream<Entry> history(Optional<Entry> newest) {
     return newest.stream()
-        .flatMap(
-            head ->
-                listing.entries().stream()
-                    .filter(e -> head.equals(e) || e.sameCluster(head))
-                    .filter(
-                        e ->
-                            head.origin().timeline().diverged()
-                                || !listing.isDivergedFromOwnId(e)));
+        .flatMap(head ->
+            listing.entries().stream()
+                .filter(e -> head.equals(e) || e.sameCluster(head))
+                .filter(
+                    e -> head.origin().timeline().diverged() || !listing.isDivergedFromOwnId(e)));
   }
 
   /**

@@ -127,10 +127,9 @@ public record HistoryReader(
       Timeline timeline = later.origin().timeline();
       return listing.entries().stream()
           .filter(e -> !numbers.containsKey(e.id()))
-          .filter(
-              e ->
-                  e.origin().timeline().number() < timeline.number()
-                      || (e.sameTimelineNumber(later) && later.origin().hasJumpedSince(e.origin())))
+          .filter(e ->
+              e.origin().timeline().number() < timeline.number()
+                  || (e.sameTimelineNumber(later) && later.origin().hasJumpedSince(e.origin())))
           .filter(e -> e.sameCluster(later) || e.origin().clusterId() == timeline.follows())
           .max(
               Comparator.comparingLong((Entry e) -> e.origin().timeline().number())
@@ -146,15 +145,14 @@ public record HistoryReader(
     public List<FullBackup> backups() {
       return backups.stream()
           .filter(e -> e.problem().isEmpty() && e.asOf().isPresent())
-          .map(
-              e ->
-                  new FullBackup(
-                      e.id(),
-                      e.origin().revision(),
-                      e.asOf().orElseThrow(),
-                      numbers.get(e.id()),
-                      e.databaseBytes().orElse(e.stored().bytes()),
-                      Views.of(catalog.store(), e).whose()))
+          .map(e ->
+              new FullBackup(
+                  e.id(),
+                  e.origin().revision(),
+                  e.asOf().orElseThrow(),
+                  numbers.get(e.id()),
+                  e.databaseBytes().orElse(e.stored().bytes()),
+                  Views.of(catalog.store(), e).whose()))
           .toList();
     }
 

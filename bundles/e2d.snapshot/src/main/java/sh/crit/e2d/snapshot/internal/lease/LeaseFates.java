@@ -102,12 +102,11 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     List<KnownLeases.Lease> known =
         record.leases().stream()
             .filter(lease -> tellsOfTheState(record, lease))
-            .map(
-                lease ->
-                    known(
-                        lease,
-                        fate(lease, latest),
-                        keys.getOrDefault(lease.id(), lease.withKeys(KnownLeases.ANY_KEYS))))
+            .map(lease ->
+                known(
+                    lease,
+                    fate(lease, latest),
+                    keys.getOrDefault(lease.id(), lease.withKeys(KnownLeases.ANY_KEYS))))
             .toList();
     return new Basis(
         revision,

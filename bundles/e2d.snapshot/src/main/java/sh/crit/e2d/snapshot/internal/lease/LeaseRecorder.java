@@ -150,10 +150,9 @@ public final class LeaseRecorder {
       return catalog
           .listing()
           .lastOwnedBy(status.clusterId())
-          .filter(
-              e ->
-                  e.origin().revision() > status.revision()
-                      || e.time().toEpochMilli() < later.get().millis())
+          .filter(e ->
+              e.origin().revision() > status.revision()
+                  || e.time().toEpochMilli() < later.get().millis())
           .isPresent();
     }
   }

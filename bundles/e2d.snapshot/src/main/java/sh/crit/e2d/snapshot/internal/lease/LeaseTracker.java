@@ -59,13 +59,12 @@ final class LeaseTracker {
    */
   LeaseTracker(long clusterId, Optional<LeaseRecord> before) {
     this.clusterId = clusterId;
-    before.ifPresent(
-        record -> {
-          moments.addAll(record.moments());
-          for (Lease lease : record.leases()) {
-            tracked.put(lease.id(), new Tracked(lease, Tracked.FORMER, record.last().millis()));
-          }
-        });
+    before.ifPresent(record -> {
+      moments.addAll(record.moments());
+      for (Lease lease : record.leases()) {
+        tracked.put(lease.id(), new Tracked(lease, Tracked.FORMER, record.last().millis()));
+      }
+    });
   }
 
   /**
@@ -142,11 +141,9 @@ final class LeaseTracker {
 
   private LeaseRecord with(
       LeaseRecord record, Map<Long, Long> keys, BiFunction<Lease, Long, Lease> set, Moment now) {
-    keys.forEach(
-        (id, print) ->
-            tracked.computeIfPresent(
-                id,
-                (same, was) -> new Tracked(set.apply(was.lease(), print), was.pace(), was.seen())));
+    keys.forEach((id, print) ->
+        tracked.computeIfPresent(
+            id, (same, was) -> new Tracked(set.apply(was.lease(), print), was.pace(), was.seen())));
     note(now);
     List<Lease> leases =
         record.leases().stream()

@@ -130,13 +130,12 @@ public record MajorityCheck(
   void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
     long memberId = backup.agreement().member();
     var unused =
-        result.thenAccept(
-            agreed -> {
-              if (agreed.contains(memberId)) {
-                background.accept(
-                    () -> recordAgreement(backup.id(), new Entry.Agreement(memberId, agreed)));
-              }
-            });
+        result.thenAccept(agreed -> {
+          if (agreed.contains(memberId)) {
+            background.accept(
+                () -> recordAgreement(backup.id(), new Entry.Agreement(memberId, agreed)));
+          }
+        });
   }
 
   private void recordAgreement(String backup, Entry.Agreement agreement) {

@@ -61,13 +61,12 @@ public final class OtherHistory {
     }
     return lastOfSuccessors(listing, own)
         .filter(other -> !isLongAgo(listing, own, other))
-        .map(
-            other ->
-                ("this node's data and the store belong to different histories: cluster %s was restored from a backup of this one and ran without this data. Its writes are missing here."
-                        + " To restore that cluster's data instead: %s. To keep this data, or if that was a test, do nothing; this warning clears a day after this cluster's next backup")
-                    .formatted(
-                        HexId.format(other.origin().clusterId()),
-                        witness.restoreCommand(end(catalog, listing, other))));
+        .map(other ->
+            ("this node's data and the store belong to different histories: cluster %s was restored from a backup of this one and ran without this data. Its writes are missing here."
+                    + " To restore that cluster's data instead: %s. To keep this data, or if that was a test, do nothing; this warning clears a day after this cluster's next backup")
+                .formatted(
+                    HexId.format(other.origin().clusterId()),
+                    witness.restoreCommand(end(catalog, listing, other))));
   }
 
   /** The last backup of the clusters that were restored from this one, also through others. */

@@ -28,19 +28,16 @@ public final class WrongData {
       return Optional.empty();
     }
     return restored(listing, marker, now)
-        .map(
-            e ->
-                "this cluster was restored from backup %s, which %s; check your data. This is reported for a day"
-                    .formatted(e.id(), e.problem()))
-        .or(
-            () ->
-                listing
-                    .best()
-                    .filter(Entry::isContradicted)
-                    .map(
-                        e ->
-                            "the best backup, %s, %s; take a new one with e2d snapshot"
-                                .formatted(e.id(), e.problem())));
+        .map(e ->
+            "this cluster was restored from backup %s, which %s; check your data. This is reported for a day"
+                .formatted(e.id(), e.problem()))
+        .or(() ->
+            listing
+                .best()
+                .filter(Entry::isContradicted)
+                .map(e ->
+                    "the best backup, %s, %s; take a new one with e2d snapshot"
+                        .formatted(e.id(), e.problem())));
   }
 
   private static Optional<Entry> restored(

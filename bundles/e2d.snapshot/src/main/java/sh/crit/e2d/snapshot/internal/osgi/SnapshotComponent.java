@@ -209,11 +209,10 @@ public final class SnapshotComponent {
     return status()
         .filter(
             status -> status.state() == NodeStatus.RUNNING || status.state() == NodeStatus.DEGRADED)
-        .filter(
-            status ->
-                status.leader().isEmpty()
-                    ? reportsThatItLeads(status.clientUrl())
-                    : status.leader().equals(status.node()))
+        .filter(status ->
+            status.leader().isEmpty()
+                ? reportsThatItLeads(status.clientUrl())
+                : status.leader().equals(status.node()))
         .isPresent();
   }
 

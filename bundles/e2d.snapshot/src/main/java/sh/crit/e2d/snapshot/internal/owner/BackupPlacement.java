@@ -129,14 +129,13 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     boolean former =
         listing.entries().stream().anyMatch(e -> e.origin().party().isSame(now.party()));
     return told.filter(c -> former && !ordered && c.role() == Role.DOWN)
-        .orElseGet(
-            () ->
-                new Claimant(
-                    now.party().on(told.map(c -> c.party().machines()).orElse(Map.of())),
-                    Role.SERVING,
-                    ordered ? Intent.ORDER : Intent.CLAIM,
-                    node.map(Claimant::place).orElse(Claimant.Place.UNKNOWN),
-                    told.map(Claimant::past).orElse(Claimant.Past.NONE)));
+        .orElseGet(() ->
+            new Claimant(
+                now.party().on(told.map(c -> c.party().machines()).orElse(Map.of())),
+                Role.SERVING,
+                ordered ? Intent.ORDER : Intent.CLAIM,
+                node.map(Claimant::place).orElse(Claimant.Place.UNKNOWN),
+                told.map(Claimant::past).orElse(Claimant.Past.NONE)));
   }
 
   /** Takes a turn if the relation is unknown, and returns whether it is known then. */

@@ -174,10 +174,9 @@ public final class CompanionHistory implements HistoryWitness {
         && listing.entry(head).isEmpty()
         && listing.entries().stream()
             .map(Entry::origin)
-            .noneMatch(
-                o ->
-                    o.timeline().diverged()
-                        && known().left().startsWith(HexId.format(o.clusterId()) + "/"));
+            .noneMatch(o ->
+                o.timeline().diverged()
+                    && known().left().startsWith(HexId.format(o.clusterId()) + "/"));
   }
 
   private boolean hasDivergedFrom(Entry head) {
@@ -276,19 +275,17 @@ public final class CompanionHistory implements HistoryWitness {
       // Any cluster that has been backed up beside the owner may be the one that is meant.
       return listing.entries().stream()
           .filter(any -> Files.exists(file))
-          .filter(
-              e ->
-                  e.origin().timeline().diverged()
-                      && !e.sameCluster(head.get())
-                      && e.origin().timeline().number() >= head.get().origin().timeline().number())
+          .filter(e ->
+              e.origin().timeline().diverged()
+                  && !e.sameCluster(head.get())
+                  && e.origin().timeline().number() >= head.get().origin().timeline().number())
           .map(e -> HexId.format(e.origin().clusterId()))
           .findFirst();
     }
     return Optional.of(known().cluster())
-        .filter(
-            id ->
-                !id.equals(HexId.format(head.get().origin().clusterId()))
-                    || hasDivergedFrom(head.get()));
+        .filter(id ->
+            !id.equals(HexId.format(head.get().origin().clusterId()))
+                || hasDivergedFrom(head.get()));
   }
 
   /** Whether a command stands for a configuration with which no companion has run here. */

@@ -78,18 +78,15 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
     // Each revision since the restore has taken an entry of the new log.
     return read().stream()
         .flatMap(revision -> Stream.of(revision, revision + BUMP))
-        .filter(
-            begin ->
-                begin <= now.revision()
-                    && now.revision() - begin <= now.index() + CompanionHistory.UNLOGGED)
-        .anyMatch(
-            begin ->
-                listing.entries().stream()
-                    .map(Entry::origin)
-                    .noneMatch(
-                        o ->
-                            o.clusterId() == now.clusterId()
-                                && o.revision() >= begin
-                                && o.revision() <= now.revision()));
+        .filter(begin ->
+            begin <= now.revision()
+                && now.revision() - begin <= now.index() + CompanionHistory.UNLOGGED)
+        .anyMatch(begin ->
+            listing.entries().stream()
+                .map(Entry::origin)
+                .noneMatch(o ->
+                    o.clusterId() == now.clusterId()
+                        && o.revision() >= begin
+                        && o.revision() <= now.revision()));
   }
 }

@@ -78,10 +78,9 @@ public final class NodeHistory implements HistoryWitness {
         .divergedHead()
         .filter(e -> e.origin().source().rolledBack())
         // Without a source, only the time tells whether the backup may be of this cluster.
-        .filter(
-            e ->
-                !e.origin().source().equals(DivergedSource.UNKNOWN)
-                    || !e.time().isBefore(listing.head().orElseThrow().time()))
+        .filter(e ->
+            !e.origin().source().equals(DivergedSource.UNKNOWN)
+                || !e.time().isBefore(listing.head().orElseThrow().time()))
         .map(e -> e.origin().party())
         .filter(maker -> maker.isSame(cluster) && maker.term() <= cluster.term())
         .isPresent();

@@ -68,10 +68,8 @@ final class StoreLedger {
       Optional<List<Object>> claim =
           record.map(r -> List.of(r.owner().cluster(), r.millis(), r.timeline()));
       Optional<Seen> recent =
-          seen.filter(
-              s ->
-                  claim.equals(listedFor)
-                      && timing.elapsed().minus(s.when()).compareTo(maxAge) < 0);
+          seen.filter(s ->
+              claim.equals(listedFor) && timing.elapsed().minus(s.when()).compareTo(maxAge) < 0);
       // The first backup of an emptied store may leave the record as it is.
       recent = recent.filter(s -> record.isEmpty() || s.listing().head().isPresent());
       Listing listing = recent.isPresent() ? recent.get().listing() : catalog.listing();

@@ -132,50 +132,47 @@ public final class StoreOwner implements StoreOwnership {
 
   StoreStanding turn(Catalog catalog, Claimant given, Marker marker, Runnable onChange)
       throws E2dException {
-    return locked(
-        () -> {
-          StoreLedger.Transaction transaction =
-              ledger.new Transaction(catalog, given.role() == Role.EMPTY ? INTERVAL : LISTING);
-          boolean probes = given.intent() == Intent.PROBE;
-          Listing listing = transaction.open(probes || last.verdict() == Verdict.ASKING);
-          Claimant me = given.with(review(listing, given.party()));
-          boolean newcomer =
-              me.role() == Role.SERVING
-                  && listing.head().isPresent()
-                  && !isCurrent(listing, me.party());
-          if (newcomer) {
-            me = history.witness().withOrigin(catalog, listing, me, marker);
-          }
-          StoreStanding standing = protocol.turn(transaction, me);
-          if (probes) {
-            return standing;
-          }
-          StoreStanding before = last;
-          last = standing;
-          history.reportStanding(listing, me, last);
-          bookmark.update(catalog, me, last.verdict(), ledger.last());
-          tell(catalog, listing, before, me);
-          boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
-          if (newcomer && decided && (before.asked() || last.asked())) {
-            onChange.run();
-          }
-          return last;
-        });
+    return locked(() -> {
+      StoreLedger.Transaction transaction =
+          ledger.new Transaction(catalog, given.role() == Role.EMPTY ? INTERVAL : LISTING);
+      boolean probes = given.intent() == Intent.PROBE;
+      Listing listing = transaction.open(probes || last.verdict() == Verdict.ASKING);
+      Claimant me = given.with(review(listing, given.party()));
+      boolean newcomer =
+          me.role() == Role.SERVING
+              && listing.head().isPresent()
+              && !isCurrent(listing, me.party());
+      if (newcomer) {
+        me = history.witness().withOrigin(catalog, listing, me, marker);
+      }
+      StoreStanding standing = protocol.turn(transaction, me);
+      if (probes) {
+        return standing;
+      }
+      StoreStanding before = last;
+      last = standing;
+      history.reportStanding(listing, me, last);
+      bookmark.update(catalog, me, last.verdict(), ledger.last());
+      tell(catalog, listing, before, me);
+      boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
+      if (newcomer && decided && (before.asked() || last.asked())) {
+        onChange.run();
+      }
+      return last;
+    });
   }
 
   /** See {@link HistoryTracker#review}. */
   Party review(Listing listing, Party party) throws E2dException {
-    return locked(
-        () -> {
-          Party named = history.review(listing, party);
-          if (timeline != 0
-              && (timeline != listing.timeline() || diverged != history.isDiverged())) {
-            newTimeline.run();
-          }
-          timeline = listing.timeline();
-          diverged = history.isDiverged();
-          return named;
-        });
+    return locked(() -> {
+      Party named = history.review(listing, party);
+      if (timeline != 0 && (timeline != listing.timeline() || diverged != history.isDiverged())) {
+        newTimeline.run();
+      }
+      timeline = listing.timeline();
+      diverged = history.isDiverged();
+      return named;
+    });
   }
 
   static boolean isCurrent(Listing listing, Party party) {

@@ -168,9 +168,8 @@ public record LatestWrites(
       Optional<Entry> own =
           listing
               .best()
-              .filter(
-                  e ->
-                      e.origin().clusterId() == now.clusterId() && !listing.viewpoint().disowns(e));
+              .filter(e ->
+                  e.origin().clusterId() == now.clusterId() && !listing.viewpoint().disowns(e));
       return own.isPresent() ? points.reach(catalog, listing, own.get()) : 0;
     }
   }

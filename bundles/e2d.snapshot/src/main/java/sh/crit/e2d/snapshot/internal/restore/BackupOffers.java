@@ -214,10 +214,9 @@ public final class BackupOffers implements Backups {
       return catalog
           .listing()
           .lastOfRunningEtcd()
-          .map(
-              last ->
-                  new LastEtcd(
-                      last.origin().etcdVersion(), last.asOf().orElse(last.time()).toEpochMilli()));
+          .map(last ->
+              new LastEtcd(
+                  last.origin().etcdVersion(), last.asOf().orElse(last.time()).toEpochMilli()));
     }
   }
 

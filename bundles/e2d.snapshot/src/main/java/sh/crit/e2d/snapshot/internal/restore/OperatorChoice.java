@@ -46,13 +46,12 @@ final class OperatorChoice {
 
   /** Returns what the operator has chosen in place of the newest state. */
   synchronized Optional<PointId> chosenOver(Offer newest) {
-    return answer.filter(
-        chosen ->
-            question
-                .map(Choice::newest)
-                .filter(then -> backup(then.id()).equals(backup(newest.id())))
-                .filter(then -> then.revision() >= newest.revision())
-                .isPresent());
+    return answer.filter(chosen ->
+        question
+            .map(Choice::newest)
+            .filter(then -> backup(then.id()).equals(backup(newest.id())))
+            .filter(then -> then.revision() >= newest.revision())
+            .isPresent());
   }
 
   /** Withdraws the question, unless it is about a failure to read this very state. */

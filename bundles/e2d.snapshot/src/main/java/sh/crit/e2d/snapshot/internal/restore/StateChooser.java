@@ -234,11 +234,10 @@ final class StateChooser {
     return choice
         .current()
         .filter(asked -> plain.withheld().isEmpty())
-        .filter(
-            asked ->
-                choice.subjects().stream()
-                    .flatMap(state -> unapplied.preventing(state).stream())
-                    .allMatch(stuck -> stuck.chosen().isPresent()));
+        .filter(asked ->
+            choice.subjects().stream()
+                .flatMap(state -> unapplied.preventing(state).stream())
+                .allMatch(stuck -> stuck.chosen().isPresent()));
   }
 
   /** See {@link Backups#release}. */

@@ -55,11 +55,10 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
     }
     String here =
         running
-            .map(
-                id ->
-                    "this cluster is "
-                        + HexId.format(id)
-                        + (rival.isEmpty() ? " and has no backup there" : ""))
+            .map(id ->
+                "this cluster is "
+                    + HexId.format(id)
+                    + (rival.isEmpty() ? " and has no backup there" : ""))
             .orElse("another cluster shares the store, and no member reports this cluster's ID");
     throw new E2dException(
         ErrorCode.PRECONDITION_FAILED,

@@ -111,9 +111,8 @@ public record StoreSurvey(
             .or(() -> foreign.filter(view -> file.isEmpty()))
             .orElse(null),
         listing.entries().stream()
-            .filter(
-                entry ->
-                    entry.verified().isPresent() && !listing.viewpoint().isOthersDiverged(entry))
+            .filter(entry ->
+                entry.verified().isPresent() && !listing.viewpoint().isOthersDiverged(entry))
             .map(Entry::time)
             .filter(time -> !WrongTimes.isAhead(time, now))
             .max(Comparator.naturalOrder()),

@@ -271,10 +271,8 @@ public final class BackupStatus {
     warnings.addAll(WarningCode.BACKUP_UNUSABLE.all(broken));
     unusable
         .values()
-        .forEach(
-            why ->
-                warnings.add(
-                    WarningCode.BACKUP_UNUSABLE.of("a backup cannot be restored: " + why)));
+        .forEach(why ->
+            warnings.add(WarningCode.BACKUP_UNUSABLE.of("a backup cannot be restored: " + why)));
     return warnings;
   }
 

@@ -42,11 +42,10 @@ public final class StoreFolder {
   /** Measures the disk; empty if neither etcd nor a kubelet needs it. */
   public Optional<DiskSpace> space() {
     return reserve()
-        .map(
-            reserve -> {
-              DiskSpace space = reserve.measure(held());
-              return local.isEtcds(reserve.directory()) ? space : space.withoutEtcd();
-            });
+        .map(reserve -> {
+          DiskSpace space = reserve.measure(held());
+          return local.isEtcds(reserve.directory()) ? space : space.withoutEtcd();
+        });
   }
 
   /** The size of the published copy of the newest backup, or 0 if there is none. */

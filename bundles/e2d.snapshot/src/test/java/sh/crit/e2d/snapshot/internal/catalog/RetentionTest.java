@@ -194,12 +194,11 @@ class RetentionTest {
       if (!entry.time().isBefore(NOW.minus(age))) {
         assertTrue(
             kept.stream()
-                .anyMatch(
-                    k ->
-                        k.time().truncatedTo(unit).equals(entry.time().truncatedTo(unit))
-                            && k.origin().clusterId() == entry.origin().clusterId()
-                            && k.verified().isPresent() == entry.verified().isPresent()
-                            && !k.time().isBefore(entry.time())));
+                .anyMatch(k ->
+                    k.time().truncatedTo(unit).equals(entry.time().truncatedTo(unit))
+                        && k.origin().clusterId() == entry.origin().clusterId()
+                        && k.verified().isPresent() == entry.verified().isPresent()
+                        && !k.time().isBefore(entry.time())));
       }
     }
   }

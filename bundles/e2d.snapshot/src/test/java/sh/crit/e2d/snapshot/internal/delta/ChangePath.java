@@ -131,12 +131,11 @@ final class ChangePath implements AutoCloseable {
         .atMost(PATIENCE)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              recorder.turn(true);
-              assertEquals(0, bench.backupsWanted, () -> "the chain has ended: " + bench.told);
-              return recorded() >= wanted;
-            });
+        .until(() -> {
+          recorder.turn(true);
+          assertEquals(0, bench.backupsWanted, () -> "the chain has ended: " + bench.told);
+          return recorded() >= wanted;
+        });
   }
 
   private long recorded() throws E2dException {

@@ -166,13 +166,11 @@ class PointInTimeTest {
     bench.etcd.put("short", "lived", bench.etcd.grant(7));
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () -> {
-              LiveEtcd.State state = bench.etcd.state();
-              model.put(state.revision(), state);
-              return state.keys().stream()
-                  .noneMatch(kv -> kv.getKey().toStringUtf8().equals("short"));
-            });
+        .until(() -> {
+          LiveEtcd.State state = bench.etcd.state();
+          model.put(state.revision(), state);
+          return state.keys().stream().noneMatch(kv -> kv.getKey().toStringUtf8().equals("short"));
+        });
   }
 
   private String key() {

@@ -183,11 +183,10 @@ class RemainsTest {
     for (RealEtcd etcd : all) {
       BackupNode node = bench.node(etcd);
       tasks.add(
-          new FutureTask<>(
-              () -> {
-                node.service().storeRemains();
-                return true;
-              }));
+          new FutureTask<>(() -> {
+            node.service().storeRemains();
+            return true;
+          }));
     }
     tasks.forEach(task -> new Thread(task).start());
     for (FutureTask<Boolean> task : tasks) {

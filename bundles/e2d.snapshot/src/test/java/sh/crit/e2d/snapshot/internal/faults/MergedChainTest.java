@@ -239,69 +239,64 @@ class MergedChainTest {
       world.reset();
       left.set(call);
       reader.read(
-          new WatchedStore(
-              (verb, name) -> {
-                if (name.contains(".deltas/") && left.decrementAndGet() == 0) {
-                  merge();
-                }
-                return store();
-              }));
+          new WatchedStore((verb, name) -> {
+            if (name.contains(".deltas/") && left.decrementAndGet() == 0) {
+              merge();
+            }
+            return store();
+          }));
     }
   }
 
   @Test
   void aRestoreIsNotDisturbed() throws Exception {
     prepare(17);
-    overtaken(
-        store -> {
-          BackupNode node = world.node(World.URL, store.everywhere(), () -> false, world.timing);
-          // The restore then reads the chunks again, by the names that it has listed.
-          assertEquals(world.etcd.revision, node.service().find("", null).revision());
-          assertEquals(
-              world.etcd.at(world.etcd.revision),
-              world.fetched(node, base.id() + "@" + world.etcd.revision));
-        });
+    overtaken(store -> {
+      BackupNode node = world.node(World.URL, store.everywhere(), () -> false, world.timing);
+      // The restore then reads the chunks again, by the names that it has listed.
+      assertEquals(world.etcd.revision, node.service().find("", null).revision());
+      assertEquals(
+          world.etcd.at(world.etcd.revision),
+          world.fetched(node, base.id() + "@" + world.etcd.revision));
+    });
   }
 
   @Test
   void twoNodesMergeAtOnce() throws Exception {
     prepare(17);
-    overtaken(
-        store -> {
-          merge(store);
-          assertEquals(3, names().size());
-          assertEquals(world.etcd.revision, chain(store()).reach());
-        });
+    overtaken(store -> {
+      merge(store);
+      assertEquals(3, names().size());
+      assertEquals(world.etcd.revision, chain(store()).reach());
+    });
   }
 
   @Test
   void aStandbyGoesOnWithoutBeingToldToSearch() throws Exception {
     prepare(17);
     Replication.History history = ChainTail.history(chain(store()).base());
-    overtaken(
-        store -> {
-          ChainTail tail =
-              new ChainTail(
-                  () -> catalog(store), chunks, history, InheritedEncryption.DECIDED, world.timing);
-          for (long at = base.revision(); at < world.etcd.revision; ) {
-            List<Revision> next = tail.after(at, at == base.revision()).orElseThrow().revisions();
-            assertTrue(next.get(0).number() <= at + 1);
-            at = next.get(next.size() - 1).number();
-          }
-        });
+    overtaken(store -> {
+      ChainTail tail =
+          new ChainTail(
+              () -> catalog(store), chunks, history, InheritedEncryption.DECIDED, world.timing);
+      for (long at = base.revision(); at < world.etcd.revision; ) {
+        List<Revision> next = tail.after(at, at == base.revision()).orElseThrow().revisions();
+        assertTrue(next.get(0).number() <= at + 1);
+        at = next.get(next.size() - 1).number();
+      }
+    });
   }
 
   @Test
   void aCopyIsNotDisturbed() throws Exception {
     prepare(17);
     Entry backup = chain(store()).base();
-    overtaken(
-        store -> {
-          Catalog there = catalog(new MemoryStore(world.other));
-          new ChainCopy(new Chains(chunks), chunks)
-              .run(catalog(store), backup, there, backup, line -> {});
-          assertEquals(world.etcd.revision, new Chains(chunks).follow(there, backup).reach());
-        });
+    overtaken(store -> {
+      Catalog there = catalog(new MemoryStore(world.other));
+      new ChainCopy(new Chains(chunks), chunks)
+          .run(catalog(store), backup, there, backup, line -> {});
+      assertEquals(world.etcd.revision, new Chains(chunks).follow(there, backup).reach());
+    });
   }
 
   @Test
@@ -343,14 +338,13 @@ class MergedChainTest {
     prepare(17);
     List<String> verbs = Collections.synchronizedList(new ArrayList<>());
     Store refusing =
-        new WatchedStore(
-            (verb, name) -> {
-              verbs.add(verb);
-              if (verb.equals("delete")) {
-                throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "store", name, "access denied");
-              }
-              return store();
-            });
+        new WatchedStore((verb, name) -> {
+          verbs.add(verb);
+          if (verb.equals("delete")) {
+            throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "store", name, "access denied");
+          }
+          return store();
+        });
     ChunkMerger merger = merger();
     merger.run(catalog(refusing), world.etcd.clusterId);
     merger.run(catalog(refusing), world.etcd.clusterId);
@@ -446,13 +440,12 @@ class MergedChainTest {
       world.record(1);
     }
     WatchedStore full =
-        new WatchedStore(
-            (verb, name) -> {
-              if (verb.equals("write") && names().get(0).contains(base.id())) {
-                throw Steps.Event.FULL.failure(name);
-              }
-              return store();
-            });
+        new WatchedStore((verb, name) -> {
+          if (verb.equals("write") && names().get(0).contains(base.id())) {
+            throw Steps.Event.FULL.failure(name);
+          }
+          return store();
+        });
     world
         .node(World.URL, full.everywhere(), () -> true, world.timing)
         .service()

@@ -168,11 +168,10 @@ class RecorderBackupTest {
       record();
     }
     String backup =
-        slowBackup(
-            () -> {
-              world.etcd.set("large", "x".repeat(1 << 20));
-              world.etcd.set("large", null);
-            });
+        slowBackup(() -> {
+          world.etcd.set("large", "x".repeat(1 << 20));
+          world.etcd.set("large", null);
+        });
     assertTrue(world.store.objects.keySet().stream().anyMatch(n -> n.contains(".deltas/")));
     record();
 

@@ -97,16 +97,15 @@ final class Sweep {
   private Optional<E2dException> interrupted() throws Exception {
     AtomicReference<Throwable> outcome = new AtomicReference<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                act.run();
-              } catch (Throwable e) {
-                outcome.set(e);
-              } finally {
-                world.steps.hanging().countDown();
-              }
-            });
+        new Thread(() -> {
+          try {
+            act.run();
+          } catch (Throwable e) {
+            outcome.set(e);
+          } finally {
+            world.steps.hanging().countDown();
+          }
+        });
     thread.start();
     assertTrue(world.steps.hanging().await(PATIENCE_SECONDS, TimeUnit.SECONDS));
     thread.interrupt();

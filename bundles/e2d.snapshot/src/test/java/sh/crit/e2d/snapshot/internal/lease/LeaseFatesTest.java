@@ -51,12 +51,11 @@ class LeaseFatesTest {
   private void pass(long seconds) {
     for (long end = now + seconds; now < end; ) {
       now++;
-      paces.forEach(
-          (id, pace) -> {
-            if (now % pace == 0) {
-              grant(id, etcd.get(id).ttlSeconds());
-            }
-          });
+      paces.forEach((id, pace) -> {
+        if (now % pace == 0) {
+          grant(id, etcd.get(id).ttlSeconds());
+        }
+      });
       etcd.values().removeIf(lease -> lease.deadline().getEpochSecond() <= now);
       if (now % 10 == 0) {
         records.add(tracker.look(List.copyOf(etcd.values()), new Moment(revision, now * 1000)));

@@ -30,20 +30,16 @@ final class SmallHeap {
     long start = System.nanoTime();
     Pipe pipe = Pipe.open();
     FutureTask<Report> writing =
-        new FutureTask<>(
-            () -> {
-              try (OutputStream out = Channels.newOutputStream(pipe.sink());
-                  InputStream source = new GeneratedSnapshot(bytes)) {
-                BackupEncoder.Order order =
-                    new BackupEncoder.Order(
-                        SampleSnapshots.NAME,
-                        form,
-                        SampleSnapshots.KEY,
-                        OptionalLong.of(bytes + 32));
-                return new BackupEncoder(SampleSnapshots.CIPHER, 2)
-                    .run(order, source, out, ByteListener.NONE);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (OutputStream out = Channels.newOutputStream(pipe.sink());
+              InputStream source = new GeneratedSnapshot(bytes)) {
+            BackupEncoder.Order order =
+                new BackupEncoder.Order(
+                    SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(bytes + 32));
+            return new BackupEncoder(SampleSnapshots.CIPHER, 2)
+                .run(order, source, out, ByteListener.NONE);
+          }
+        });
     new Thread(writing, "backup").start();
     Report read;
     try (InputStream in = Channels.newInputStream(pipe.source())) {

@@ -105,18 +105,17 @@ final class ClusterModel {
   /** A lease may have ended after all its keys moved to a new one, which then stands for it. */
   private void undoMoves(
       Map<String, Value> expected, Map<String, Value> found, Map<Long, Long> restored) {
-    expected.forEach(
-        (key, was) -> {
-          long heir = found.getOrDefault(key, was).lease();
-          if (was.lease() != 0
-              && !restored.containsKey(was.lease())
-              && restored.containsKey(heir)
-              && leases.stream().noneMatch(lease -> lease.id == heir)) {
-            restored.put(was.lease(), restored.remove(heir));
-            found.replaceAll(
-                (k, now) -> now.lease() == heir ? new Value(now.text(), was.lease()) : now);
-          }
-        });
+    expected.forEach((key, was) -> {
+      long heir = found.getOrDefault(key, was).lease();
+      if (was.lease() != 0
+          && !restored.containsKey(was.lease())
+          && restored.containsKey(heir)
+          && leases.stream().noneMatch(lease -> lease.id == heir)) {
+        restored.put(was.lease(), restored.remove(heir));
+        found.replaceAll(
+            (k, now) -> now.lease() == heir ? new Value(now.text(), was.lease()) : now);
+      }
+    });
   }
 
   private void checkEarlier(

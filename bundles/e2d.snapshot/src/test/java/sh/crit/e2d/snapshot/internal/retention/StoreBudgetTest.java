@@ -75,10 +75,9 @@ class StoreBudgetTest {
 
   @Test
   void theWarningNeverEndsAsTheDiskFills() {
-    always(
-        (setup, free) ->
-            setup.with(free).isTightFor(setup.held())
-                || !setup.with(free + setup.step()).isTightFor(setup.held()));
+    always((setup, free) ->
+        setup.with(free).isTightFor(setup.held())
+            || !setup.with(free + setup.step()).isTightFor(setup.held()));
   }
 
   @Test
@@ -88,32 +87,28 @@ class StoreBudgetTest {
 
   @Test
   void noMoreIsDeletedThanTheReserveAndTheNextBackupNeed() {
-    always(
-        (setup, free) -> {
-          long enough = setup.reserve() + 2 * setup.next() + DiskReserve.LOG_FILE;
-          return setup.with(free).deletion().stream()
-              .allMatch(due -> due.wanted() > 0 && free + due.wanted() <= enough);
-        });
+    always((setup, free) -> {
+      long enough = setup.reserve() + 2 * setup.next() + DiskReserve.LOG_FILE;
+      return setup.with(free).deletion().stream()
+          .allMatch(due -> due.wanted() > 0 && free + due.wanted() <= enough);
+    });
   }
 
   @Test
   void everyDeletionMeetsANeedOrLetsBackupsGoOn() {
-    always(
-        (setup, free) ->
-            setup.with(free).deletion().stream()
-                .map(due -> free + due.least())
-                .allMatch(
-                    after ->
-                        setup.needsMetBy(after) > setup.needsMetBy(free)
-                            || after >= setup.reserve() + setup.next()));
+    always((setup, free) ->
+        setup.with(free).deletion().stream()
+            .map(due -> free + due.least())
+            .allMatch(after ->
+                setup.needsMetBy(after) > setup.needsMetBy(free)
+                    || after >= setup.reserve() + setup.next()));
   }
 
   @Test
   void aNeedThatCannotBeMetDoesNotHideASmallerOne() {
-    always(
-        (setup, free) ->
-            free >= setup.reserve()
-                || setup.needsMetBy(free + setup.with(free).deletion().orElseThrow().least() - 1)
-                    == setup.needsMetBy(free));
+    always((setup, free) ->
+        free >= setup.reserve()
+            || setup.needsMetBy(free + setup.with(free).deletion().orElseThrow().least() - 1)
+                == setup.needsMetBy(free));
   }
 }

@@ -62,10 +62,9 @@ class RuleScenariosTest {
       BackupCause expected) {
     Optional<BackupPolicy.Changes> changes =
         Optional.ofNullable(megabytes)
-            .map(
-                size ->
-                    new BackupPolicy.Changes(
-                        size << 20, 100 << 20, since.contains("day"), since.contains("member")));
+            .map(size ->
+                new BackupPolicy.Changes(
+                    size << 20, 100 << 20, since.contains("day"), since.contains("member")));
     BackupPolicy.LastBackup last =
         new BackupPolicy.LastBackup(
             !since.contains("keys"), !since.contains("log"), changes, Optional.ofNullable(defect));
@@ -83,13 +82,12 @@ class RuleScenariosTest {
         Optional.ofNullable(seconds),
         IntStream.range(0, 3600)
             .boxed()
-            .filter(
-                waited ->
-                    BackupPolicy.followerStepsIn(
-                        cause,
-                        Duration.ofSeconds(waited),
-                        Duration.ofSeconds(30),
-                        Duration.ofSeconds(10)))
+            .filter(waited ->
+                BackupPolicy.followerStepsIn(
+                    cause,
+                    Duration.ofSeconds(waited),
+                    Duration.ofSeconds(30),
+                    Duration.ofSeconds(10)))
             .findFirst());
   }
 }

@@ -130,11 +130,10 @@ class FaultTest {
     boolean former = before.get(Bench.NEWEST).equals(newest);
     boolean fresh =
         after.entrySet().stream()
-            .anyMatch(
-                f ->
-                    f.getKey().contains("-9-")
-                        && f.getKey().endsWith(".db.enc")
-                        && f.getValue().equals(newest));
+            .anyMatch(f ->
+                f.getKey().contains("-9-")
+                    && f.getKey().endsWith(".db.enc")
+                    && f.getValue().equals(newest));
     assertTrue(former || fresh, where);
   }
 

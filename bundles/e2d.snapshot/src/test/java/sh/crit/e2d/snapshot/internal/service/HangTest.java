@@ -98,11 +98,10 @@ class HangTest {
     node.start();
     bench.faults.hangsAt = 1;
     FutureTask<Boolean> first =
-        new FutureTask<>(
-            () -> {
-              assertThrows(E2dException.class, () -> node.service().make(false, line -> {}));
-              return Thread.interrupted();
-            });
+        new FutureTask<>(() -> {
+          assertThrows(E2dException.class, () -> node.service().make(false, line -> {}));
+          return Thread.interrupted();
+        });
     new Thread(first).start();
     assertTrue(bench.faults.hanging.await(1, TimeUnit.MINUTES));
     bench.timing.pass(Duration.ofMinutes(20));
@@ -188,16 +187,15 @@ class HangTest {
     BackupNode node = bench.node();
     AtomicReference<Throwable> outcome = new AtomicReference<>();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                node.service().make(false, line -> {});
-              } catch (E2dException | RuntimeException | Error e) {
-                outcome.set(e);
-              } finally {
-                bench.faults.hanging.countDown();
-              }
-            });
+        new Thread(() -> {
+          try {
+            node.service().make(false, line -> {});
+          } catch (E2dException | RuntimeException | Error e) {
+            outcome.set(e);
+          } finally {
+            bench.faults.hanging.countDown();
+          }
+        });
     thread.start();
     assertTrue(bench.faults.hanging.await(1, TimeUnit.MINUTES));
     boolean hung = bench.faults.calls.size() >= bench.faults.hangsAt;

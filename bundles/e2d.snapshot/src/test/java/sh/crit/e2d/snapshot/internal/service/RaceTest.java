@@ -200,12 +200,11 @@ class RaceTest {
           bench.seed = 100L * round + 10L * i;
           bench.etcd.revision = 10L * round + i;
           results.add(
-              threads.submit(
-                  () -> {
-                    ready.countDown();
-                    assertTrue(ready.await(1, TimeUnit.MINUTES));
-                    return bench.node().service().make(false, line -> {});
-                  }));
+              threads.submit(() -> {
+                ready.countDown();
+                assertTrue(ready.await(1, TimeUnit.MINUTES));
+                return bench.node().service().make(false, line -> {});
+              }));
         }
         List<BackupView> made = made(results);
         assertFalse(made.isEmpty());

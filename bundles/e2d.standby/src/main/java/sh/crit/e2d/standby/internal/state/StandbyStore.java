@@ -67,13 +67,12 @@ public record StandbyStore(
   public Replication replication() throws E2dException {
     return service
         .get()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.FAILED,
-                    "standby.store",
-                    "snapshot.file",
-                    "snapshot.file is not set, or the bundle e2d.snapshot has not started yet"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.FAILED,
+                "standby.store",
+                "snapshot.file",
+                "snapshot.file is not set, or the bundle e2d.snapshot has not started yet"));
   }
 
   public <T> T call(String url, Call<T> call) throws E2dException {

@@ -68,9 +68,8 @@ public final class TakeoverOrder {
     lag.observe(state, role, Optional.empty());
     examine();
     node.inactive()
-        .forEach(
-            name ->
-                doubts.add("node " + name + " is paused, and stays read-only until e2d resume"));
+        .forEach(name ->
+            doubts.add("node " + name + " is paused, and stays read-only until e2d resume"));
     if (record.isPresent()) {
       requireFree(record.get(), state, force);
     }

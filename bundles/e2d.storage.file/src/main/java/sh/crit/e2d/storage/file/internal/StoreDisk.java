@@ -28,13 +28,12 @@ record StoreDisk(Mounts mounts, Optional<NodeMemory> memory) {
         records.stream().flatMap(copy -> ListedDisk.inTable(copy).stream()).toList();
     return mounts
         .missingAbove(List.of(root.resolve(newest)), remembered)
-        .map(
-            disk ->
-                records.contains(disk.listedIn())
-                    ? "the backups were on a disk at %s, which is not mounted; mount it, or if it is permanently lost, run %s"
-                        .formatted(disk.place(), fact.orElseThrow().commandToForget())
-                    : "the disk at %s is not mounted; mount it, or if it is permanently lost, remove it from %s"
-                        .formatted(disk.place(), disk.listedIn()));
+        .map(disk ->
+            records.contains(disk.listedIn())
+                ? "the backups were on a disk at %s, which is not mounted; mount it, or if it is permanently lost, run %s"
+                    .formatted(disk.place(), fact.orElseThrow().commandToForget())
+                : "the disk at %s is not mounted; mount it, or if it is permanently lost, remove it from %s"
+                    .formatted(disk.place(), disk.listedIn()));
   }
 
   /** Records the disk that the store is on now. A table that lists the disk is record enough. */

@@ -89,12 +89,11 @@ final class AbandonedParts {
         bucket.call(
             key,
             s3 ->
-                s3.listMultipartUploads(
-                    r ->
-                        r.bucket(bucket.name())
-                            .prefix(newest())
-                            .keyMarker(from.marker())
-                            .uploadIdMarker(from.id())));
+                s3.listMultipartUploads(r ->
+                    r.bucket(bucket.name())
+                        .prefix(newest())
+                        .keyMarker(from.marker())
+                        .uploadIdMarker(from.id())));
     Optional<Cursor> last =
         S3Paging.last(page.uploads()).map(u -> new Cursor(u.key(), u.uploadId()));
     return new Page<>(

@@ -122,16 +122,15 @@ final class Clients {
   private static Region elsewhere(S3Connection shared) {
     return shared
         .region()
-        .orElseGet(
-            () -> {
-              try {
-                return new AwsRegionProviderChain(
-                        new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
-                    .getRegion();
-              } catch (SdkClientException none) {
-                return ANY;
-              }
-            });
+        .orElseGet(() -> {
+          try {
+            return new AwsRegionProviderChain(
+                    new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+                .getRegion();
+          } catch (SdkClientException none) {
+            return ANY;
+          }
+        });
   }
 
   private static Optional<Region> region(S3Settings settings, S3Connection shared) {

@@ -102,14 +102,13 @@ final class Conditions {
     HeadObjectResponse there =
         bucket
             .head(key)
-            .orElseThrow(
-                () ->
-                    S3Errors.make(
-                        ErrorCode.STORAGE_UNUSABLE,
-                        bucket.location(),
-                        key,
-                        "was deleted right after it was written",
-                        null));
+            .orElseThrow(() ->
+                S3Errors.make(
+                    ErrorCode.STORAGE_UNUSABLE,
+                    bucket.location(),
+                    key,
+                    "was deleted right after it was written",
+                    null));
     // A store without conditions let another writer in between, whose object is the current one.
     // For a copy this is not checked, because some stores keep the metadata of its source.
     if (!condition.equals(Condition.NONE)

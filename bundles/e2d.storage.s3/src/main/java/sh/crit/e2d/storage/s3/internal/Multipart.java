@@ -43,11 +43,8 @@ final class Multipart {
         bucket.create(
             key,
             s3 ->
-                s3.createMultipartUpload(
-                        r ->
-                            r.bucket(bucket.name())
-                                .key(key)
-                                .metadata(Map.of(S3Bucket.WRITER, writer)))
+                s3.createMultipartUpload(r ->
+                        r.bucket(bucket.name()).key(key).metadata(Map.of(S3Bucket.WRITER, writer)))
                     .uploadId());
     return new Multipart(bucket, key, id);
   }

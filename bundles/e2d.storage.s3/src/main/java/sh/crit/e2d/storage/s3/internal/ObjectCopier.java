@@ -27,14 +27,9 @@ final class ObjectCopier {
     StoredObject source =
         bucket
             .find(from)
-            .orElseThrow(
-                () ->
-                    S3Errors.make(
-                        ErrorCode.NOT_FOUND,
-                        bucket.location(),
-                        from,
-                        "there is no such object",
-                        null));
+            .orElseThrow(() ->
+                S3Errors.make(
+                    ErrorCode.NOT_FOUND, bucket.location(), from, "there is no such object", null));
     String writer = UUID.randomUUID().toString();
     if (source.size() > settings.copyPart()) {
       try {

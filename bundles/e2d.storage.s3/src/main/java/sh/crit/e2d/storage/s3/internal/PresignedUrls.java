@@ -40,11 +40,8 @@ final class PresignedUrls implements ExecutionInterceptor {
   /** Returns no URL for a bucket that uses another kind of signature. */
   static Optional<URI> of(S3Client s3, String bucket, String key) {
     AtomicReference<SdkHttpRequest> sent = new AtomicReference<>();
-    s3.headObject(
-        r ->
-            r.bucket(bucket)
-                .key(key)
-                .overrideConfiguration(o -> o.putExecutionAttribute(SENT, sent)));
+    s3.headObject(r ->
+        r.bucket(bucket).key(key).overrideConfiguration(o -> o.putExecutionAttribute(SENT, sent)));
     Matcher region = REGION.matcher(sent.get().firstMatchingHeader("Authorization").orElse(""));
     if (!region.find()) {
       return Optional.empty();
@@ -60,19 +57,18 @@ final class PresignedUrls implements ExecutionInterceptor {
   private static URI sign(
       SdkHttpRequest request, String region, AwsCredentialsIdentity credentials) {
     return AwsV4HttpSigner.create()
-        .sign(
-            r ->
-                r.identity(credentials)
-                    .request(request)
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, region)
-                    .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
-                    .putProperty(
-                        AwsV4FamilyHttpSigner.AUTH_LOCATION,
-                        AwsV4FamilyHttpSigner.AuthLocation.QUERY_STRING)
-                    .putProperty(AwsV4FamilyHttpSigner.EXPIRATION_DURATION, LIFE)
-                    .putProperty(AwsV4FamilyHttpSigner.PAYLOAD_SIGNING_ENABLED, false)
-                    .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
-                    .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false))
+        .sign(r ->
+            r.identity(credentials)
+                .request(request)
+                .putProperty(AwsV4HttpSigner.REGION_NAME, region)
+                .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
+                .putProperty(
+                    AwsV4FamilyHttpSigner.AUTH_LOCATION,
+                    AwsV4FamilyHttpSigner.AuthLocation.QUERY_STRING)
+                .putProperty(AwsV4FamilyHttpSigner.EXPIRATION_DURATION, LIFE)
+                .putProperty(AwsV4FamilyHttpSigner.PAYLOAD_SIGNING_ENABLED, false)
+                .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
+                .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false))
         .request()
         .getUri();
   }

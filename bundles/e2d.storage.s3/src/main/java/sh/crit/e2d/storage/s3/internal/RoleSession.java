@@ -148,11 +148,10 @@ final class RoleSession implements AwsCredentialsProvider {
 
   private void assume(String arn) {
     var assumed =
-        sts.assumeRole(
-                r ->
-                    r.roleArn(arn)
-                        .roleSessionName(role.session().orElse(DEFAULT_NAME))
-                        .durationSeconds((int) LENGTH.toSeconds()))
+        sts.assumeRole(r ->
+                r.roleArn(arn)
+                    .roleSessionName(role.session().orElse(DEFAULT_NAME))
+                    .durationSeconds((int) LENGTH.toSeconds()))
             .credentials();
     lease.current =
         AwsSessionCredentials.create(

@@ -48,10 +48,9 @@ final class S3Credentials {
 
   static AwsCredentialsProvider ofSpaces(Map<String, String> environment) {
     return pair(environment, "E2D_DO_SPACES_KEY", "E2D_DO_SPACES_SECRET")
-        .orElse(
-            () -> {
-              throw new Missing("set E2D_DO_SPACES_KEY and E2D_DO_SPACES_SECRET", null);
-            });
+        .orElse(() -> {
+          throw new Missing("set E2D_DO_SPACES_KEY and E2D_DO_SPACES_SECRET", null);
+        });
   }
 
   static AwsCredentialsProvider ofAws(
@@ -116,10 +115,9 @@ final class S3Credentials {
       return Optional.empty();
     }
     if (id.isEmpty() || word.isEmpty()) {
-      return Optional.of(
-          () -> {
-            throw new Missing("set both " + key + " and " + secret + ", or neither", null);
-          });
+      return Optional.of(() -> {
+        throw new Missing("set both " + key + " and " + secret + ", or neither", null);
+      });
     }
     return Optional.of(StaticCredentialsProvider.create(AwsBasicCredentials.create(id, word)));
   }
@@ -142,12 +140,11 @@ final class S3Credentials {
         .filter(name -> !environment.get(name).equals(environment.get("E2D_AWS_ACCESS_KEY")))
         .findFirst()
         .filter(name -> shared.first("two credentials"))
-        .ifPresent(
-            name ->
-                LOG.warn(
-                    "E2D_AWS_ACCESS_KEY is used for backups, not {}, which is also"
-                        + " set; remove the wrong one",
-                    name));
+        .ifPresent(name ->
+            LOG.warn(
+                "E2D_AWS_ACCESS_KEY is used for backups, not {}, which is also"
+                    + " set; remove the wrong one",
+                name));
   }
 
   private record Chain(S3Connection shared) implements AwsCredentialsProvider {

@@ -21,14 +21,13 @@ public final class S3HttpService implements SdkHttpService {
 
   static SdkHttpClient client(
       Proxies proxies, PrivateAuthority authority, Duration connect, Duration read) {
-    return UrlConnectionHttpClient.create(
-        uri -> {
-          try {
-            return authority.applyTo(proxies.open(uri, connect, read));
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return UrlConnectionHttpClient.create(uri -> {
+      try {
+        return authority.applyTo(proxies.open(uri, connect, read));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   @Override

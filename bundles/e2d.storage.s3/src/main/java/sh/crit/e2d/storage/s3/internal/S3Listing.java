@@ -44,13 +44,12 @@ record S3Listing(S3Bucket bucket, String prefix, int pageSize) {
         bucket.call(
             keys(),
             s3 ->
-                s3.listObjectsV2(
-                    r ->
-                        r.bucket(bucket.name())
-                            .prefix(keys())
-                            .encodingType(EncodingType.URL)
-                            .maxKeys(pageSize)
-                            .continuationToken(from.marker())));
+                s3.listObjectsV2(r ->
+                    r.bucket(bucket.name())
+                        .prefix(keys())
+                        .encodingType(EncodingType.URL)
+                        .maxKeys(pageSize)
+                        .continuationToken(from.marker())));
     Cursor next = new Cursor(page.nextContinuationToken(), null);
     boolean truncated =
         S3Paging.isTruncated(
@@ -63,13 +62,12 @@ record S3Listing(S3Bucket bucket, String prefix, int pageSize) {
         bucket.call(
             keys(),
             s3 ->
-                s3.listObjects(
-                    r ->
-                        r.bucket(bucket.name())
-                            .prefix(keys())
-                            .encodingType(EncodingType.URL)
-                            .maxKeys(pageSize)
-                            .marker(from.marker())));
+                s3.listObjects(r ->
+                    r.bucket(bucket.name())
+                        .prefix(keys())
+                        .encodingType(EncodingType.URL)
+                        .maxKeys(pageSize)
+                        .marker(from.marker())));
     return new Page<>(
         page.contents(),
         S3Paging.isTruncated(

@@ -117,9 +117,8 @@ record S3Versions(S3Bucket bucket) implements OldVersions {
                 .map(LifecycleRule::noncurrentVersionExpiration)
                 .filter(Objects::nonNull)
                 // MinIO also takes a number of versions without an age.
-                .map(
-                    expiry ->
-                        Duration.ofDays(Objects.requireNonNullElse(expiry.noncurrentDays(), 0)))
+                .map(expiry ->
+                    Duration.ofDays(Objects.requireNonNullElse(expiry.noncurrentDays(), 0)))
                 .min(Comparator.naturalOrder()),
             rules.stream()
                 .map(LifecycleRule::expiration)

@@ -59,12 +59,11 @@ final class Cloud implements AutoCloseable {
   Cloud() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new Thread(task, "cloud");
-              thread.setDaemon(true);
-              return thread;
-            }));
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new Thread(task, "cloud");
+          thread.setDaemon(true);
+          return thread;
+        }));
     context("/", this::bucketOrSts);
     context("/container", e -> answer(e, 200, json("AKCONTAINER")));
     context("/latest/api/token", e -> answer(e, 200, "a-token-of-the-metadata"));

@@ -56,14 +56,13 @@ class S3CredentialsTest {
   @AfterEach
   void stop() {
     cloud.close();
-    before.forEach(
-        (key, value) -> {
-          if (value.isEmpty()) {
-            System.clearProperty(key);
-          } else {
-            System.setProperty(key, value);
-          }
-        });
+    before.forEach((key, value) -> {
+      if (value.isEmpty()) {
+        System.clearProperty(key);
+      } else {
+        System.setProperty(key, value);
+      }
+    });
   }
 
   /** The SDK reads a property instead of the environment variable. */

@@ -104,11 +104,10 @@ class S3OSGiTest {
       await()
           .atMost(Duration.ofMinutes(2))
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                find("s3://bucket/a");
-                assertTrue(second.asked.size() > 0);
-              });
+          .untilAsserted(() -> {
+            find("s3://bucket/a");
+            assertTrue(second.asked.size() > 0);
+          });
       assertEquals("AKBASE eu-west-1", first.asked.get(0));
       assertEquals("AKAssumeRole eu-west-1 token-of-sts", second.asked.get(0));
     }

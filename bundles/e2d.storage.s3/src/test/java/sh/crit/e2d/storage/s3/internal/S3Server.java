@@ -77,11 +77,10 @@ public final class S3Server implements AutoCloseable {
 
   /** The uploads that are neither complete nor given up. */
   List<String> pending(String bucket) throws E2dException {
-    return admin(
-        s3 ->
-            s3.listMultipartUploads(r -> r.bucket(bucket)).uploads().stream()
-                .map(u -> u.key())
-                .toList());
+    return admin(s3 ->
+        s3.listMultipartUploads(r -> r.bucket(bucket)).uploads().stream()
+            .map(u -> u.key())
+            .toList());
   }
 
   @Override

@@ -39,13 +39,10 @@ final class ComparisonListeners {
 
   /** The same for those of the present contradictions that a listener does not know yet. */
   void tellNew(List<Contradiction> present) {
-    told.forEach(
-        (listener, known) -> {
-          told.replace(listener, present);
-          present.stream()
-              .filter(each -> !known.contains(each))
-              .forEach(each -> tell(listener, each));
-        });
+    told.forEach((listener, known) -> {
+      told.replace(listener, present);
+      present.stream().filter(each -> !known.contains(each)).forEach(each -> tell(listener, each));
+    });
   }
 
   private static void tell(Listener listener, Contradiction contradiction) {

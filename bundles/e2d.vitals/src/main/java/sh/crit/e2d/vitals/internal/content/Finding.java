@@ -69,12 +69,8 @@ record Finding(
   String describe() {
     String members =
         versions.stream()
-            .map(
-                version ->
-                    version.stream()
-                        .map(Member::name)
-                        .sorted()
-                        .collect(Collectors.joining(" and ")))
+            .map(version ->
+                version.stream().map(Member::name).sorted().collect(Collectors.joining(" and ")))
             .sorted()
             .collect(Collectors.joining(" against "));
     String names =

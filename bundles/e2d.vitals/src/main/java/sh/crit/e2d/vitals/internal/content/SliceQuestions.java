@@ -91,16 +91,14 @@ final class SliceQuestions implements AutoCloseable {
     return reply
         .text()
         .lines()
-        .filter(
-            line ->
-                reply.outcome() == Questions.Outcome.ANSWERED
-                    && line.matches("[1-9]\\d{0,17} [0-9a-f]+"))
+        .filter(line ->
+            reply.outcome() == Questions.Outcome.ANSWERED
+                && line.matches("[1-9]\\d{0,17} [0-9a-f]+"))
         .map(line -> line.split(" ", 2))
         .filter(words -> words[1].length() % 2 == 0)
         .limit(Slice.MOST_KEYS)
-        .map(
-            words ->
-                new KeyAt(Bytes.of(HexFormat.of().parseHex(words[1])), Long.parseLong(words[0])))
+        .map(words ->
+            new KeyAt(Bytes.of(HexFormat.of().parseHex(words[1])), Long.parseLong(words[0])))
         .toList();
   }
 

@@ -151,14 +151,11 @@ record Witnesses(
     return urls.stream()
         .filter(url -> urls.size() == 1 || answersAt(url, member))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new E2dException(
-                    ErrorCode.UNREACHABLE,
-                    SliceQuestions.COMPARE,
-                    member.name(),
-                    urls.isEmpty()
-                        ? "it has never started"
-                        : "it answers at none of its client URLs"));
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.UNREACHABLE,
+                SliceQuestions.COMPARE,
+                member.name(),
+                urls.isEmpty() ? "it has never started" : "it answers at none of its client URLs"));
   }
 }

@@ -184,12 +184,11 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
             "discovery finds " + checks.label() + ", but no reachable node advertises that address",
             "run e2d doctor and e2d status there, or remove it from discovery if it is gone");
     return Stream.concat(network.stream(), Stream.of(silence))
-        .map(
-            each ->
-                serves && each.result() == Result.FAILED
-                    ? new Finding(
-                        each.node(), each.check(), Result.WARNING, each.detail(), each.remedy())
-                    : each)
+        .map(each ->
+            serves && each.result() == Result.FAILED
+                ? new Finding(
+                    each.node(), each.check(), Result.WARNING, each.detail(), each.remedy())
+                : each)
         .toList();
   }
 

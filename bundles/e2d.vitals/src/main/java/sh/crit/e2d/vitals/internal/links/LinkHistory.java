@@ -100,10 +100,9 @@ final class LinkHistory {
   /** Empty for a node that was never heard. */
   synchronized Optional<Vitals.Link> link() {
     return node.info()
-        .map(
-            info ->
-                new Vitals.Link(
-                    info.peerUrl(), unreachable(), roundTrip, node.present() ? clockAhead : 0));
+        .map(info ->
+            new Vitals.Link(
+                info.peerUrl(), unreachable(), roundTrip, node.present() ? clockAhead : 0));
   }
 
   /** One line with all ports that cannot be reached; empty if there are none. */

@@ -67,9 +67,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
     Stream<OtherNode> listed =
         members(gossip).stream()
             .filter(member -> known.stream().noneMatch(info -> member.isAt(info.peerUrl())))
-            .map(
-                member ->
-                    unheard(member.name(), etcdPorts(member.peerUrls(), member.clientUrls())));
+            .map(member ->
+                unheard(member.name(), etcdPorts(member.peerUrls(), member.clientUrls())));
     Stream<OtherNode> discovered =
         gossip.currentSeeds().stream()
             .filter(seed -> known.stream().noneMatch(info -> info.gossip().equals(seed)))
@@ -82,9 +81,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
     return gossip
         .published()
         .map(NodeInfo::data)
-        .map(
-            data ->
-                data.members().stream().filter(member -> member.id() != data.memberId()).toList())
+        .map(data ->
+            data.members().stream().filter(member -> member.id() != data.memberId()).toList())
         .orElse(List.of());
   }
 

@@ -68,11 +68,10 @@ public final class LocalVitals implements AutoCloseable {
     this.probe = new DiskProbe(files, timers, clock::millis);
     this.wal = new WalSyncs(timers, clock::millis);
     this.changes =
-        process.onChange(
-            () -> {
-              kernelLoop.wake();
-              progressLoop.wake();
-            });
+        process.onChange(() -> {
+          kernelLoop.wake();
+          progressLoop.wake();
+        });
     diskLoop.start(
         "e2d-vitals-disk",
         Duration.ZERO,
@@ -111,10 +110,8 @@ public final class LocalVitals implements AutoCloseable {
     } else if (current().isEmpty()) {
       meter =
           ProcessHandle.of(state.pid())
-              .map(
-                  handle ->
-                      new ProgressMeter(
-                          handle, files.database().getParent(), asker, clock::millis));
+              .map(handle ->
+                  new ProgressMeter(handle, files.database().getParent(), asker, clock::millis));
     }
     meter.ifPresent(of -> of.measure(dataOfOthers()));
     if (progress().served() && progress().silentMillis() > 0) {

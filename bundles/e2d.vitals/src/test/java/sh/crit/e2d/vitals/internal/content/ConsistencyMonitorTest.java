@@ -380,14 +380,13 @@ class ConsistencyMonitorTest {
   @Test
   void writesCompactionsAndDefragmentationsAreNoDifference() throws Exception {
     CompletableFuture<Void> work =
-        CompletableFuture.runAsync(
-            () -> {
-              for (ComparedNode node : nodes) {
-                a.etcd.putMany("busy", 10);
-                compact();
-                node.etcd.call("maintenance/defragment", "{}");
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (ComparedNode node : nodes) {
+            a.etcd.putMany("busy", 10);
+            compact();
+            node.etcd.call("maintenance/defragment", "{}");
+          }
+        });
     while (!work.isDone()) {
       var unused = b.compare();
       assertTrue(versions(b).size() <= 1);

@@ -117,10 +117,9 @@ class DatabaseOriginTest {
       c.kill();
       // A leader keeps 5,000 entries for members that are behind.
       IntStream.range(0, 13)
-          .mapToObj(
-              i ->
-                  CompletableFuture.runAsync(
-                      () -> a.putMany("missed", 400), work -> new Thread(work).start()))
+          .mapToObj(i ->
+              CompletableFuture.runAsync(
+                  () -> a.putMany("missed", 400), work -> new Thread(work).start()))
           .toList()
           .forEach(CompletableFuture::join);
       c.start("existing", all).awaitServing();

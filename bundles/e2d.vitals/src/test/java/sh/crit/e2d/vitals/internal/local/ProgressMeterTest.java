@@ -112,12 +112,11 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     watch("while read line; do echo $line >> " + log + "; sync " + log + "; echo; done");
     await()
         .pollInSameThread()
-        .until(
-            () -> {
-              process.getOutputStream().write("entry\n".getBytes(UTF_8));
-              process.getOutputStream().flush();
-              return process.getInputStream().read() == '\n' && measure().idleMillis() >= 6000;
-            });
+        .until(() -> {
+          process.getOutputStream().write("entry\n".getBytes(UTF_8));
+          process.getOutputStream().flush();
+          return process.getInputStream().read() == '\n' && measure().idleMillis() >= 6000;
+        });
   }
 
   @Test
@@ -130,11 +129,10 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     }
     await()
         .pollInSameThread()
-        .until(
-            () -> {
-              Files.writeString(log, "an entry");
-              return measure().idleMillis() >= 10_000;
-            });
+        .until(() -> {
+          Files.writeString(log, "an entry");
+          return measure().idleMillis() >= 10_000;
+        });
     assertTrue(meter.progress().served());
   }
 

@@ -40,10 +40,9 @@ public final class AlertCommand implements Receiver {
     ChildEnvironment.isolate(builder);
     Map<String, String> environment = builder.environment();
     AlertBodies.fields(alert)
-        .forEach(
-            (name, value) ->
-                environment.put(
-                    "ALERT_" + name.toUpperCase(Locale.ROOT), value.replaceAll("\\p{Cntrl}", " ")));
+        .forEach((name, value) ->
+            environment.put(
+                "ALERT_" + name.toUpperCase(Locale.ROOT), value.replaceAll("\\p{Cntrl}", " ")));
     environment.put("ALERT_JSON", AlertBodies.json(alert));
     try {
       return await(builder.start());

@@ -143,13 +143,12 @@ public final class Alerter {
   }
 
   private void retryEvents(Receiver receiver, long now) {
-    events.forEach(
-        (key, delivery) -> {
-          boolean failed = !delivery.running && !delivery.taken && now - delivery.atNanos >= RETRY;
-          if (failed && key.get(1).equals(receiver.key())) {
-            start(receiver, delivery, delivery.what, now);
-          }
-        });
+    events.forEach((key, delivery) -> {
+      boolean failed = !delivery.running && !delivery.taken && now - delivery.atNanos >= RETRY;
+      if (failed && key.get(1).equals(receiver.key())) {
+        start(receiver, delivery, delivery.what, now);
+      }
+    });
   }
 
   /**
@@ -177,14 +176,13 @@ public final class Alerter {
     }
     for (SentAlert last : sent.all()) {
       if (!due.contains(last.alert().topic()) && !last.alert().topic().equals(Alert.DELETION)) {
-        receivers.forEach(
-            receiver ->
-                sendAgain(
-                    receiver,
-                    delivery(last.alert(), receiver),
-                    last,
-                    inTurn || !proven || (deputy && sentFromHere.containsValue(last)),
-                    now));
+        receivers.forEach(receiver ->
+            sendAgain(
+                receiver,
+                delivery(last.alert(), receiver),
+                last,
+                inTurn || !proven || (deputy && sentFromHere.containsValue(last)),
+                now));
       }
     }
   }
@@ -317,12 +315,11 @@ public final class Alerter {
   /** One line for each receiver that did not take its last alert. */
   public synchronized List<String> warnings() {
     return problems.entrySet().stream()
-        .map(
-            each ->
-                each.getKey()
-                    + " did not accept the last alert: "
-                    + each.getValue()
-                    + "; test it with e2d test-alert")
+        .map(each ->
+            each.getKey()
+                + " did not accept the last alert: "
+                + each.getValue()
+                + "; test it with e2d test-alert")
         .toList();
   }
 }

@@ -45,11 +45,10 @@ public final class TimelineStore {
   }
 
   private <T> void add(JsonLines<T> file, T record) {
-    writer.execute(
-        () -> {
-          file.append(record);
-          changes.incrementAndGet();
-        });
+    writer.execute(() -> {
+      file.append(record);
+      changes.incrementAndGet();
+    });
   }
 
   /** Grows with each addition. */
@@ -63,15 +62,14 @@ public final class TimelineStore {
   public List<TimelinePoint> points(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();
     Deque<TimelinePoint> shown = new ArrayDeque<>();
-    points.read(
-        point -> {
-          while (!shown.isEmpty() && shown.getLast().time() >= point.time()) {
-            shown.removeLast();
-          }
-          if (point.time() >= begin) {
-            shown.addLast(point);
-          }
-        });
+    points.read(point -> {
+      while (!shown.isEmpty() && shown.getLast().time() >= point.time()) {
+        shown.removeLast();
+      }
+      if (point.time() >= begin) {
+        shown.addLast(point);
+      }
+    });
     return List.copyOf(shown);
   }
 
@@ -79,14 +77,13 @@ public final class TimelineStore {
   public List<TimelineEvent> events(Instant now) {
     long begin = now.minus(SHOWN).toEpochMilli();
     Map<List<Object>, TimelineEvent> shown = new LinkedHashMap<>();
-    events.read(
-        event -> {
-          if (event.time() >= begin) {
-            shown.put(List.of(event.time(), event.node(), event.kind(), event.text()), event);
-          } else if (Set.of(TimelineEvent.STATE, TimelineEvent.LEADER).contains(event.kind())) {
-            shown.put(List.of(event.kind()), event);
-          }
-        });
+    events.read(event -> {
+      if (event.time() >= begin) {
+        shown.put(List.of(event.time(), event.node(), event.kind(), event.text()), event);
+      } else if (Set.of(TimelineEvent.STATE, TimelineEvent.LEADER).contains(event.kind())) {
+        shown.put(List.of(event.kind()), event);
+      }
+    });
     return shown.values().stream()
         .sorted(Comparator.comparingLong(TimelineEvent::time))
         .skip(Math.max(0, shown.size() - MAX_EVENTS))

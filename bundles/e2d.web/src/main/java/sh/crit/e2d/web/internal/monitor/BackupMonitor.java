@@ -165,10 +165,9 @@ final class BackupMonitor {
             .orElse(Long.MAX_VALUE);
     boolean covered =
         contents.problem().isEmpty()
-            && best.filter(
-                    backup ->
-                        backup.revision() >= revision
-                            && backup.clusterId().equals(cluster.status().clusterId()))
+            && best.filter(backup ->
+                    backup.revision() >= revision
+                        && backup.clusterId().equals(cluster.status().clusterId()))
                 .isPresent();
     if (covered || complete.isAfter(now)) {
       complete = now;
@@ -207,11 +206,10 @@ final class BackupMonitor {
       return "the newest backup and its changes have not been verified since "
           + complete.truncatedTo(ChronoUnit.SECONDS);
     }
-    return best.map(
-            backup ->
-                "the newest verified backup, of "
-                    + time(backup).truncatedTo(ChronoUnit.SECONDS)
-                    + ", is older than the schedule allows")
+    return best.map(backup ->
+            "the newest verified backup, of "
+                + time(backup).truncatedTo(ChronoUnit.SECONDS)
+                + ", is older than the schedule allows")
         .orElse("the store has no verified backup");
   }
 
@@ -240,18 +238,17 @@ final class BackupMonitor {
     reading = true;
     asked = now;
     announced = Optional.ofNullable(state.newest());
-    calls.execute(
-        () -> {
-          try {
-            contents = new Contents(snapshots.list().stream().limit(MAX_SHOWN).toList(), "");
-          } catch (E2dException | RuntimeException | Error e) {
-            contents =
-                new Contents(
-                    contents.backups(),
-                    JavaInstallation.explain(e).orElse(String.valueOf(e.getMessage())));
-          }
-          answered = Optional.of(now);
-          reading = false;
-        });
+    calls.execute(() -> {
+      try {
+        contents = new Contents(snapshots.list().stream().limit(MAX_SHOWN).toList(), "");
+      } catch (E2dException | RuntimeException | Error e) {
+        contents =
+            new Contents(
+                contents.backups(),
+                JavaInstallation.explain(e).orElse(String.valueOf(e.getMessage())));
+      }
+      answered = Optional.of(now);
+      reading = false;
+    });
   }
 }

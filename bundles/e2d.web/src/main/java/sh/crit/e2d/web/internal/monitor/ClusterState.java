@@ -49,11 +49,10 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     String leader =
         latest
             .map(answer -> HexId.format(answer.leaderId()))
-            .filter(
-                id ->
-                    answers.containsKey(id)
-                        ? answers.get(id).leaderId() != 0
-                        : isUnchecked(id, sample.status()))
+            .filter(id ->
+                answers.containsKey(id)
+                    ? answers.get(id).leaderId() != 0
+                    : isUnchecked(id, sample.status()))
             .orElse("");
     List<NodeCard> nodes = new ArrayList<>();
     for (MemberView member : sample.members()) {
@@ -140,19 +139,18 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
     return at(member.peerUrl(), peers)
         .filter(Peer::heard)
         .map(peer -> peer(peer, role, figures))
-        .orElseGet(
-            () ->
-                new NodeCard(
-                    name,
-                    member.clientUrl(),
-                    role,
-                    false,
-                    false,
-                    null,
-                    "",
-                    false,
-                    figures,
-                    NodeReport.NONE));
+        .orElseGet(() ->
+            new NodeCard(
+                name,
+                member.clientUrl(),
+                role,
+                false,
+                false,
+                null,
+                "",
+                false,
+                figures,
+                NodeReport.NONE));
   }
 
   /** A member that somebody else runs has no node. That which is read shows this node's report. */
@@ -231,21 +229,18 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
       Function<String, Optional<MemberStatus>> etcds) {
     List<Peer> listed =
         peers.stream()
-            .filter(
-                peer ->
-                    sample.members().stream()
-                        .anyMatch(
-                            member ->
-                                member.name().equals(peer.info().name())
-                                    && isSame(member.peerUrl(), peer.info().peerUrl())))
+            .filter(peer ->
+                sample.members().stream()
+                    .anyMatch(member ->
+                        member.name().equals(peer.info().name())
+                            && isSame(member.peerUrl(), peer.info().peerUrl())))
             .toList();
     ClusterState all = of(sample, own, listed, etcds);
     List<Ailment> ailments =
         all.status.ailments().stream()
-            .filter(
-                each ->
-                    each.member().isEmpty()
-                        || !all.where(node -> node.name().equals(each.member())).isEmpty())
+            .filter(each ->
+                each.member().isEmpty()
+                    || !all.where(node -> node.name().equals(each.member())).isEmpty())
             .map(each -> AilmentWords.withoutWordsOfPeers(each, all.status.node()))
             .toList();
     return new ClusterState(
@@ -311,16 +306,10 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
   Optional<String> leaderBackupWarning() {
     return leader()
         .filter(node -> !isCompanion() && !node.self() && reportsFailingBackups(node))
-        .flatMap(
-            node ->
-                status.members().stream()
-                    .map(MemberView::name)
-                    .filter(node.name()::equals)
-                    .findFirst())
-        .map(
-            name ->
-                name
-                    + ", the leader's node, reports that backups are failing; run e2d status there");
+        .flatMap(node ->
+            status.members().stream().map(MemberView::name).filter(node.name()::equals).findFirst())
+        .map(name ->
+            name + ", the leader's node, reports that backups are failing; run e2d status there");
   }
 
   private static boolean reportsFailingBackups(NodeCard node) {

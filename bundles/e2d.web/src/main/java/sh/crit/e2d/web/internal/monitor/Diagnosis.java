@@ -137,10 +137,9 @@ final class Diagnosis {
     return status
         .standby()
         .filter(part -> !part.problem().isEmpty())
-        .map(
-            part ->
-                Headline.of(DEGRADED, "standby", List.of(), part.problem())
-                    .helpedBy(sentence(part.summary()), "e2d status", List.of()));
+        .map(part ->
+            Headline.of(DEGRADED, "standby", List.of(), part.problem())
+                .helpedBy(sentence(part.summary()), "e2d status", List.of()));
   }
 
   private String leader() {
@@ -152,13 +151,12 @@ final class Diagnosis {
     return status.alarms().stream()
         .findFirst()
         .map(alarm -> alarm.split(": ", 2))
-        .map(
-            parts ->
-                waiting("alarm", parts[0])
-                    .helpedBy(
-                        (parts.length > 1 ? sentence(parts[1]) : "") + upkeep.filling(),
-                        "etcdctl alarm list",
-                        List.of()));
+        .map(parts ->
+            waiting("alarm", parts[0])
+                .helpedBy(
+                    (parts.length > 1 ? sentence(parts[1]) : "") + upkeep.filling(),
+                    "etcdctl alarm list",
+                    List.of()));
   }
 
   private Optional<Headline> lostMembers() {
@@ -196,36 +194,30 @@ final class Diagnosis {
   private Optional<Headline> silentNodes() {
     return cluster
         .about(node -> node.isVoter() && !node.heard())
-        .map(
-            silent -> {
-              boolean leads = silent.equals(cluster.leader().stream().toList());
-              return Headline.of(
-                      DEGRADED,
-                      "node-silent",
-                      silent,
-                      "e2d on "
-                          + names(silent)
-                          + (leads ? ", the leader," : "")
-                          + " is unreachable")
-                  .helpedBy(
-                      "Its etcd may still serve clients, but is not supervised.", START, silent);
-            });
+        .map(silent -> {
+          boolean leads = silent.equals(cluster.leader().stream().toList());
+          return Headline.of(
+                  DEGRADED,
+                  "node-silent",
+                  silent,
+                  "e2d on " + names(silent) + (leads ? ", the leader," : "") + " is unreachable")
+              .helpedBy("Its etcd may still serve clients, but is not supervised.", START, silent);
+        });
   }
 
   private Optional<Headline> refusals() {
     return cluster
         .about(node -> node.state() == NodeStatus.REFUSED)
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "refused",
-                        nodes,
-                        nodes.get(0).name() + " refuses to act: " + nodes.get(0).reason())
-                    .helpedBy(
-                        "The configurations or the data of the nodes conflict, and you have to resolve that.",
-                        "e2d plan",
-                        nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "refused",
+                    nodes,
+                    nodes.get(0).name() + " refuses to act: " + nodes.get(0).reason())
+                .helpedBy(
+                    "The configurations or the data of the nodes conflict, and you have to resolve that.",
+                    "e2d plan",
+                    nodes));
   }
 
   private Optional<Headline> missingVoters() {
@@ -235,10 +227,9 @@ final class Diagnosis {
     String text =
         "the cluster has " + voters.size() + " of " + status.requiredClusterSize() + " voters";
     List<NodeCard> coming =
-        cluster.where(
-            node ->
-                !node.isVoter()
-                    && (node.state() == NodeStatus.JOINING || node.state() == NodeStatus.LEARNER));
+        cluster.where(node ->
+            !node.isVoter()
+                && (node.state() == NodeStatus.JOINING || node.state() == NodeStatus.LEARNER));
     return Optional.of(
         coming.isEmpty()
             ? Headline.of(DEGRADED, VOTERS_MISSING, List.of(), text)

@@ -390,10 +390,8 @@ public final class Monitor implements AutoCloseable {
     Optional<Headline> backup =
         upkeep
             .lateBackup()
-            .or(
-                () ->
-                    Optional.of(Headline.fine("no verified backup is late"))
-                        .filter(fine -> proven));
+            .or(() ->
+                Optional.of(Headline.fine("no verified backup is late")).filter(fine -> proven));
     List<Alert> alerts = new ArrayList<>();
     if (!ends.explain(cluster, trusted, nanos.getAsLong())) {
       alerts.add(alert(Alert.CLUSTER, new Diagnosis(cluster).withoutLateBackup(), cluster));

@@ -83,10 +83,9 @@ record NodeReport(
         latency,
         load,
         certificates.stream()
-            .map(
-                each ->
-                    new CertificateView(
-                        "", "", "", "", "", instead.apply(each.problem()), each.usable()))
+            .map(each ->
+                new CertificateView(
+                    "", "", "", "", "", instead.apply(each.problem()), each.usable()))
             .toList(),
         instead.apply(backupFailure),
         backupLate.isEmpty() ? "" : "the backups are late; " + text,

@@ -161,16 +161,15 @@ final class PeerReports implements AutoCloseable {
     contact.asking = true;
     contact.hasMore = false;
     contact.unanswered = OptionalLong.of(contact.unanswered.orElse(now));
-    calls.execute(
-        () -> {
-          try {
-            replied(
-                contact,
-                questions.ask(peer, TOPIC, Gsons.UNESCAPED.toJson(contact.cursor), TIMEOUT).join());
-          } finally {
-            contact.asking = false;
-          }
-        });
+    calls.execute(() -> {
+      try {
+        replied(
+            contact,
+            questions.ask(peer, TOPIC, Gsons.UNESCAPED.toJson(contact.cursor), TIMEOUT).join());
+      } finally {
+        contact.asking = false;
+      }
+    });
   }
 
   private void replied(Contact contact, Questions.Reply reply) {
@@ -180,14 +179,13 @@ final class PeerReports implements AutoCloseable {
     if (reply.outcome() == Questions.Outcome.ANSWERED) {
       parse(reply.text(), Batch.class)
           .filter(batch -> batch.report() != null && batch.cursor() != null)
-          .ifPresent(
-              batch -> {
-                List<TimelineEvent> some = NodeReport.bounded(batch.events());
-                some.forEach(events);
-                contact.report = batch.report();
-                contact.cursor = batch.cursor();
-                contact.hasMore = some.size() >= EVENTS_AT_ONCE;
-              });
+          .ifPresent(batch -> {
+            List<TimelineEvent> some = NodeReport.bounded(batch.events());
+            some.forEach(events);
+            contact.report = batch.report();
+            contact.cursor = batch.cursor();
+            contact.hasMore = some.size() >= EVENTS_AT_ONCE;
+          });
     }
   }
 

@@ -143,11 +143,10 @@ final class Sampler {
     revision = written;
     begunNanos = nanos.getAsLong();
     running = true;
-    calls.execute(
-        () -> {
-          loop.turn(() -> sample(appliance, done));
-          running = false;
-        });
+    calls.execute(() -> {
+      loop.turn(() -> sample(appliance, done));
+      running = false;
+    });
     return true;
   }
 
@@ -205,13 +204,12 @@ final class Sampler {
     }
     MemberStatus own = now.own().get();
     Optional<Double> rate =
-        before.map(
-            p ->
-                Math.round(
-                        (own.revision() - p.own().orElseThrow().revision())
-                            * 1e11
-                            / (now.nanos() - p.nanos()))
-                    / 100.0);
+        before.map(p ->
+            Math.round(
+                    (own.revision() - p.own().orElseThrow().revision())
+                        * 1e11
+                        / (now.nanos() - p.nanos()))
+                / 100.0);
     boolean idle = before.flatMap(Reading::own).filter(p -> p.index() == own.index()).isPresent();
     boolean read = load.reads() != null && load.reads() > READING;
     boolean due = !idle || read || failures > 0 || now.nanos() - metricsNanos >= METRICS_AT_REST;

@@ -39,23 +39,21 @@ final class Upkeep {
 
   private Optional<Headline> space() {
     return cluster
-        .about(
-            node ->
-                node.answers()
-                    && node.etcd().quota() > 0
-                    && node.etcd().inUse() >= NEARLY_FULL * node.etcd().quota())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "space",
-                        List.of(),
-                        "the database of " + names(nodes) + " is nearly full")
-                    .helpedBy(
-                        "At its quota etcd rejects writes: delete keys, or raise quota-backend-bytes."
-                            + filling(),
-                        "e2d status",
-                        nodes));
+        .about(node ->
+            node.answers()
+                && node.etcd().quota() > 0
+                && node.etcd().inUse() >= NEARLY_FULL * node.etcd().quota())
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "space",
+                    List.of(),
+                    "the database of " + names(nodes) + " is nearly full")
+                .helpedBy(
+                    "At its quota etcd rejects writes: delete keys, or raise quota-backend-bytes."
+                        + filling(),
+                    "e2d status",
+                    nodes));
   }
 
   /** All members have the same keys, so this node's finding holds for the others. */
@@ -70,84 +68,74 @@ final class Upkeep {
   private Optional<Headline> wrongData() {
     return cluster
         .about(node -> node.report().backupFailure().contains(BackupProblems.WRONG_DATA))
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "data-differs-in-backup",
-                        List.of(),
-                        nodes.get(0).report().backupFailure())
-                    .helpedBy(
-                        "The list shows which backups are marked.", "e2d snapshot list", nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "data-differs-in-backup",
+                    List.of(),
+                    nodes.get(0).report().backupFailure())
+                .helpedBy("The list shows which backups are marked.", "e2d snapshot list", nodes));
   }
 
   private Optional<Headline> twoHistories() {
     return cluster
         .about(node -> node.report().backupFailure().startsWith(BackupProblems.OWNERSHIP))
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED, "two-histories", List.of(), nodes.get(0).report().backupFailure())
-                    .helpedBy(
-                        "Decide which one is right. The list shows the backups of both.",
-                        "e2d snapshot list",
-                        nodes));
+        .map(nodes ->
+            Headline.of(DEGRADED, "two-histories", List.of(), nodes.get(0).report().backupFailure())
+                .helpedBy(
+                    "Decide which one is right. The list shows the backups of both.",
+                    "e2d snapshot list",
+                    nodes));
   }
 
   private Optional<Headline> disk() {
     return cluster
         .about(node -> !node.report().disk().isEmpty())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "disk-filling",
-                        List.of(),
-                        "the disk of "
-                            + (cluster.isCompanion() ? status.node() : names(nodes))
-                            + " is filling up")
-                    .helpedBy(sentence(nodes.get(0).report().disk()), "e2d status", nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "disk-filling",
+                    List.of(),
+                    "the disk of "
+                        + (cluster.isCompanion() ? status.node() : names(nodes))
+                        + " is filling up")
+                .helpedBy(sentence(nodes.get(0).report().disk()), "e2d status", nodes));
   }
 
   private Optional<Headline> backupFailure() {
     return cluster
         .about(node -> !node.report().backupFailure().isEmpty())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "backup-failing",
-                        List.of(),
-                        "backups are failing: " + nodes.get(0).report().backupFailure())
-                    .helpedBy(
-                        "Fix the backup store. e2d retries automatically.",
-                        "e2d snapshot status",
-                        nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "backup-failing",
+                    List.of(),
+                    "backups are failing: " + nodes.get(0).report().backupFailure())
+                .helpedBy(
+                    "Fix the backup store. e2d retries automatically.",
+                    "e2d snapshot status",
+                    nodes));
   }
 
   Optional<Headline> lateBackup() {
     return cluster
         .about(node -> !node.report().backupLate().isEmpty())
-        .map(
-            nodes ->
-                Headline.of(DEGRADED, "backup-late", List.of(), nodes.get(0).report().backupLate())
-                    .helpedBy(
-                        "Take a backup. If that fails, the command shows why.",
-                        "e2d snapshot",
-                        nodes));
+        .map(nodes ->
+            Headline.of(DEGRADED, "backup-late", List.of(), nodes.get(0).report().backupLate())
+                .helpedBy(
+                    "Take a backup. If that fails, the command shows why.", "e2d snapshot", nodes));
   }
 
   private Optional<Headline> certificates() {
     return cluster
         .about(node -> problem(node).isPresent())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "certificate",
-                        nodes,
-                        "a certificate of " + names(nodes) + " needs attention")
-                    .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "certificate",
+                    nodes,
+                    "a certificate of " + names(nodes) + " needs attention")
+                .helpedBy(sentence(problem(nodes.get(0)).orElseThrow()), "e2d status", nodes));
   }
 
   /** The cause differs when a further certificate joins or one expires, which is worth an alert. */
@@ -182,13 +170,12 @@ final class Upkeep {
   private Optional<Headline> paused() {
     return cluster
         .about(node -> node.paused() && node.isVoter())
-        .map(
-            nodes ->
-                Headline.of(
-                        DEGRADED,
-                        "paused",
-                        nodes,
-                        names(nodes) + verb(nodes, " is", " are") + " paused")
-                    .helpedBy("A paused node repairs nothing.", "e2d resume", nodes));
+        .map(nodes ->
+            Headline.of(
+                    DEGRADED,
+                    "paused",
+                    nodes,
+                    names(nodes) + verb(nodes, " is", " are") + " paused")
+                .helpedBy("A paused node repairs nothing.", "e2d resume", nodes));
   }
 }

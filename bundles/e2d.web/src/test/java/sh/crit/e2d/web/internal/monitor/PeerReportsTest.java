@@ -49,10 +49,8 @@ class PeerReportsTest implements Gossip, Questions {
   void eachEventArrivesOnceAlsoAfterARestartOfItsNode() {
     List<TimelineEvent> events =
         IntStream.range(0, 10)
-            .mapToObj(
-                i ->
-                    new TimelineEvent(
-                        i, "n2", "order", "\u0001".repeat(900), "\u0001".repeat(900), ""))
+            .mapToObj(i ->
+                new TimelineEvent(i, "n2", "order", "\u0001".repeat(900), "\u0001".repeat(900), ""))
             .toList();
     events.subList(0, 9).forEach(reports()::share);
     poll(true);

@@ -109,10 +109,8 @@ final class SampleCluster {
   ClusterState state() {
     List<MemberView> listed =
         members.entrySet().stream()
-            .map(
-                each ->
-                    FakeSources.member(
-                        each.getKey(), "n" + each.getKey(), each.getValue(), revision))
+            .map(each ->
+                FakeSources.member(each.getKey(), "n" + each.getKey(), each.getValue(), revision))
             .toList();
     StatusView status =
         new StatusView(

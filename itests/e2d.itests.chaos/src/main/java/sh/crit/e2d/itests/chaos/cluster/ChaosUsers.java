@@ -32,14 +32,13 @@ public final class ChaosUsers {
             .setKey(Access.FIRST)
             .setRangeEnd(Access.BEHIND);
     add(etcd, APPLICATION);
-    etcd.call(
-        c ->
-            auth(c)
-                .roleGrantPermission(
-                    AuthRoleGrantPermissionRequest.newBuilder()
-                        .setName(APPLICATION)
-                        .setPerm(keys)
-                        .build()));
+    etcd.call(c ->
+        auth(c)
+            .roleGrantPermission(
+                AuthRoleGrantPermissionRequest.newBuilder()
+                    .setName(APPLICATION)
+                    .setPerm(keys)
+                    .build()));
   }
 
   /** Makes both users, and switches authentication on. */
@@ -53,16 +52,13 @@ public final class ChaosUsers {
   private static void add(EtcdConnection etcd, String name) {
     String password = Access.OPEN.as(name).password();
     etcd.call(c -> auth(c).roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build()));
-    etcd.call(
-        c ->
-            auth(c)
-                .userAdd(
-                    AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build()));
-    etcd.call(
-        c ->
-            auth(c)
-                .userGrantRole(
-                    AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build()));
+    etcd.call(c ->
+        auth(c)
+            .userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(password).build()));
+    etcd.call(c ->
+        auth(c)
+            .userGrantRole(
+                AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build()));
   }
 
   private static AuthGrpc.AuthBlockingStub auth(Channel channel) {

@@ -66,9 +66,8 @@ public final class EtcdOwner {
   /** Stops all members, copies their data directories, and starts them again. */
   public void copyDisks(List<ChaosNode> members) {
     members.forEach(ChaosNode::killEtcd);
-    members.forEach(
-        member ->
-            Commands.run(List.of(), "cp -a %1$s %1$s.old".formatted(member.disk().plainData())));
+    members.forEach(member ->
+        Commands.run(List.of(), "cp -a %1$s %1$s.old".formatted(member.disk().plainData())));
     start(members, users);
   }
 

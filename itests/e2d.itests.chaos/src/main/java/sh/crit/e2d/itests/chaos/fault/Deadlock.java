@@ -39,16 +39,14 @@ final class Deadlock {
     scene.atEnd(job::close);
     Waits.until("the backup job to get into " + victim.name(), job::serves);
     first.run();
-    job.call(
-        c ->
-            timed(MaintenanceGrpc.newBlockingStub(c), FOREVER)
-                .snapshot(SnapshotRequest.getDefaultInstance())
-                .next());
+    job.call(c ->
+        timed(MaintenanceGrpc.newBlockingStub(c), FOREVER)
+            .snapshot(SnapshotRequest.getDefaultInstance())
+            .next());
     var unused =
-        job.call(
-            c ->
-                timed(MaintenanceGrpc.newFutureStub(c), FOREVER)
-                    .defragment(DefragmentRequest.getDefaultInstance()));
+        job.call(c ->
+            timed(MaintenanceGrpc.newFutureStub(c), FOREVER)
+                .defragment(DefragmentRequest.getDefaultInstance()));
     Waits.until("the database of " + victim.name() + " to stand still", () -> !answers(victim));
     return etcd;
   }

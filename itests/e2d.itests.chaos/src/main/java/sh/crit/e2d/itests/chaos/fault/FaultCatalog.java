@@ -134,13 +134,9 @@ public final class FaultCatalog {
     return ALL.stream()
         .filter(fault -> fault.name().equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no fault '"
-                        + name
-                        + "'; there are "
-                        + ALL.stream().map(Fault::name).toList()));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no fault '" + name + "'; there are " + ALL.stream().map(Fault::name).toList()));
   }
 
   /** Returns those that are played without being named. */

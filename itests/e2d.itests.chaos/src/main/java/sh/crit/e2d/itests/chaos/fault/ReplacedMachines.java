@@ -124,19 +124,18 @@ final class ReplacedMachines {
     List<ChaosNode> all = scene.cluster().known();
     scene.excuses().explainOutage();
     fleet.stop(all);
-    fleet.withEmptyMachine(
-        node -> {
-          Waits.until(
-              node.name() + " to name e2d forget",
-              () -> {
-                Waits.pass(BETWEEN_QUESTIONS);
-                return node.etcd().isPresent()
-                    || node.e2d("status", "-o", "json").output().contains("e2d forget");
-              });
-          if (Waits.within(LONG_ENOUGH_TO_RESTORE, () -> node.etcd().isPresent())) {
-            scene.violate(node.name() + " has started a cluster beside stopped machines");
-          }
-        });
+    fleet.withEmptyMachine(node -> {
+      Waits.until(
+          node.name() + " to name e2d forget",
+          () -> {
+            Waits.pass(BETWEEN_QUESTIONS);
+            return node.etcd().isPresent()
+                || node.e2d("status", "-o", "json").output().contains("e2d forget");
+          });
+      if (Waits.within(LONG_ENOUGH_TO_RESTORE, () -> node.etcd().isPresent())) {
+        scene.violate(node.name() + " has started a cluster beside stopped machines");
+      }
+    });
     scene.step("the stopped machines run again", () -> fleet.start(all));
   }
 

@@ -82,15 +82,14 @@ final class SickDisks {
     scene.sicken(victim);
     victim.disk().fill();
     victim.killEtcd();
-    scene.atEnd(
-        () -> {
-          victim.disk().makeRoom();
-          if (scene.stage().hasCompanions()) {
-            victim.run();
-          } else {
-            restartIfStartFailed(victim);
-          }
-        });
+    scene.atEnd(() -> {
+      victim.disk().makeRoom();
+      if (scene.stage().hasCompanions()) {
+        victim.run();
+      } else {
+        restartIfStartFailed(victim);
+      }
+    });
   }
 
   /**
@@ -114,11 +113,10 @@ final class SickDisks {
     scene.silence(victim);
     scene.sicken(victim);
     victim.disk().fail();
-    scene.atEnd(
-        () -> {
-          victim.powerOff();
-          victim.run();
-        });
+    scene.atEnd(() -> {
+      victim.powerOff();
+      victim.run();
+    });
     scene.begun();
     scene.named(victim, "(disk_fails|crash_loop): .*[Rr]ead-only");
   }

@@ -51,10 +51,9 @@ final class StoreFaults {
     limit(victim, disk, 1);
     victim
         .endpoint()
-        .call(
-            c ->
-                timed(MaintenanceGrpc.newBlockingStub(c), scene.stage().bound(30))
-                    .defragment(DefragmentRequest.getDefaultInstance()));
+        .call(c ->
+            timed(MaintenanceGrpc.newBlockingStub(c), scene.stage().bound(30))
+                .defragment(DefragmentRequest.getDefaultInstance()));
     requireAlive(scene, etcd);
     limit(victim, disk, 0);
     scene.say(backup.join() ? "the backup has arrived" : "the backup has given way");
@@ -97,11 +96,10 @@ final class StoreFaults {
   private static void use(Scene scene, ChaosNode asked, Path directory) {
     String usual = scene.cluster().get(KEY);
     String url = Trees.make(directory).resolve("etcd").toUri().toString();
-    scene.atEnd(
-        () -> {
-          scene.cluster().set(KEY, usual);
-          awaitUse(scene, asked, usual);
-        });
+    scene.atEnd(() -> {
+      scene.cluster().set(KEY, usual);
+      awaitUse(scene, asked, usual);
+    });
     scene
         .cluster()
         .setByCommand(appliances(scene), KEY, url)

@@ -47,9 +47,8 @@ public final class Covering {
   }
 
   private void missAllPairs() {
-    possibleRounds.forEach(
-        (setUp, possible) ->
-            possible.forEach(round -> round.faults().forEach(f -> missingFor(f).add(setUp))));
+    possibleRounds.forEach((setUp, possible) ->
+        possible.forEach(round -> round.faults().forEach(f -> missingFor(f).add(setUp))));
   }
 
   private MissingSettings missingFor(Fault fault) {

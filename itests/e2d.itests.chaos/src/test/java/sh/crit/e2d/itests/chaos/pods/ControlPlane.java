@@ -41,14 +41,16 @@ final class ControlPlane {
       --endpoint-reconciler-type=none --service-cluster-ip-range=10.77.0.192/27
       --tls-cert-file=api.crt --tls-private-key-file=api.key --token-auth-file=tokens
       --authorization-mode=RBAC --service-account-issuer=test
-      --service-account-key-file=api.crt --service-account-signing-key-file=api.key""";
+      --service-account-key-file=api.crt --service-account-signing-key-file=api.key\
+      """;
 
   /** The controller of nodes is left out, because it would miss the kubelet's heartbeats. */
   private static final String CONTROLLERS =
       """
       --kubeconfig=kubeconfig --secure-port=0 --leader-elect=false --root-ca-file=api.crt
       --controllers=statefulset,disruption,endpointslice,job,garbagecollector,pvc-protection,\
-      serviceaccount,root-ca-cert-publisher""";
+      serviceaccount,root-ca-cert-publisher\
+      """;
 
   private static final String KUBECONFIG =
       """
@@ -179,18 +181,15 @@ final class ControlPlane {
   void watch(String path, BiConsumer<Manifest, Boolean> listener) {
     HttpRequest request =
         request("GET", path + "?watch=1&resourceVersion=0&timeoutSeconds=86400", "");
-    journal.aside(
-        () -> {
-          try (Stream<String> lines =
-              http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
-            lines
-                .map(Manifest::parse)
-                .forEach(
-                    event ->
-                        listener.accept(event.at("object"), !event.text("type").equals("DELETED")));
-          }
-          fail("the watch of " + path + " has ended");
-        });
+    journal.aside(() -> {
+      try (Stream<String> lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+        lines
+            .map(Manifest::parse)
+            .forEach(event ->
+                listener.accept(event.at("object"), !event.text("type").equals("DELETED")));
+      }
+      fail("the watch of " + path + " has ended");
+    });
   }
 
   private CompletableFuture<HttpResponse<String>> ask(String method, String path, String body) {

@@ -35,15 +35,14 @@ final class Journal {
   /** Starts work whose failure fails the case. */
   void aside(Work work) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } catch (Exception | AssertionError e) {
-                say("FAILED: " + e);
-                failure.compareAndSet(null, e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+          } catch (Exception | AssertionError e) {
+            say("FAILED: " + e);
+            failure.compareAndSet(null, e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

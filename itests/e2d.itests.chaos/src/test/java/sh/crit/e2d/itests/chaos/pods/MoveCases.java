@@ -223,10 +223,9 @@ final class MoveCases {
       headers.put(
           Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
           first
-              .call(
-                  c ->
-                      EtcdConnection.timed(AuthGrpc.newBlockingStub(c), Waits.PATIENCE)
-                          .authenticate(login))
+              .call(c ->
+                  EtcdConnection.timed(AuthGrpc.newBlockingStub(c), Waits.PATIENCE)
+                      .authenticate(login))
               .getToken());
     }
     return new ServiceClients(

@@ -214,15 +214,14 @@ final class PlayedPod {
   private void report() {
     List<Map<String, String>> conditions =
         Stream.of("Ready", "ContainersReady")
-            .map(
-                type ->
-                    Map.of(
-                        "type",
-                        type,
-                        "status",
-                        ready ? "True" : "False",
-                        "lastTransitionTime",
-                        changed.toString()))
+            .map(type ->
+                Map.of(
+                    "type",
+                    type,
+                    "status",
+                    ready ? "True" : "False",
+                    "lastTransitionTime",
+                    changed.toString()))
             .toList();
     Map<String, Object> status =
         Map.of(

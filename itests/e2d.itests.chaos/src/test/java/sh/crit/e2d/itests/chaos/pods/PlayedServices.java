@@ -58,10 +58,9 @@ final class PlayedServices {
       String address = service.text("spec.clusterIP");
       if (address.equals("None")) {
         List<Manifest> pods = slices(service).flatMap(PlayedServices::ready).toList();
-        pods.forEach(
-            pod ->
-                names.put(
-                    pod.text("hostname") + "." + service.name() + DOMAIN, pod.words("addresses")));
+        pods.forEach(pod ->
+            names.put(
+                pod.text("hostname") + "." + service.name() + DOMAIN, pod.words("addresses")));
         names.put(service.name() + DOMAIN, pods.stream().map(PlayedServices::address).toList());
         continue;
       }
@@ -87,11 +86,8 @@ final class PlayedServices {
 
   private Stream<Manifest> slices(Manifest service) {
     return slices.values().stream()
-        .filter(
-            each ->
-                service
-                    .name()
-                    .equals(each.pairs("metadata.labels").get("kubernetes.io/service-name")));
+        .filter(each ->
+            service.name().equals(each.pairs("metadata.labels").get("kubernetes.io/service-name")));
   }
 
   private static Stream<Manifest> ready(Manifest slice) {
@@ -105,29 +101,26 @@ final class PlayedServices {
   private static Stream<InetSocketAddress> targets(Manifest slice, String portName) {
     return slice.list("ports").stream()
         .filter(port -> port.text("name").equals(portName))
-        .flatMap(
-            port ->
-                ready(slice)
-                    .map(pod -> new InetSocketAddress(address(pod), port.number("port", 0))));
+        .flatMap(port ->
+            ready(slice).map(pod -> new InetSocketAddress(address(pod), port.number("port", 0))));
   }
 
   /** Gives each new connection to the next of the targets. */
   void relay(InetSocketAddress front, Supplier<List<InetSocketAddress>> targets) {
-    journal.aside(
-        () -> {
-          try (ServerSocket server = new ServerSocket(front.getPort(), 50, front.getAddress())) {
-            for (int turn = 0; !server.isClosed(); turn++) {
-              Socket client = server.accept();
-              List<InetSocketAddress> ready = targets.get();
-              if (ready.isEmpty()) {
-                client.close();
-              } else {
-                InetSocketAddress target = ready.get(turn % ready.size());
-                journal.aside(() -> forward(client, target));
-              }
-            }
+    journal.aside(() -> {
+      try (ServerSocket server = new ServerSocket(front.getPort(), 50, front.getAddress())) {
+        for (int turn = 0; !server.isClosed(); turn++) {
+          Socket client = server.accept();
+          List<InetSocketAddress> ready = targets.get();
+          if (ready.isEmpty()) {
+            client.close();
+          } else {
+            InetSocketAddress target = ready.get(turn % ready.size());
+            journal.aside(() -> forward(client, target));
           }
-        });
+        }
+      }
+    });
   }
 
   private void forward(Socket client, InetSocketAddress target) {

@@ -191,12 +191,11 @@ final class PodInputs {
   String mounts(Manifest container) {
     return container.list("volumeMounts").stream()
         .sorted(Comparator.comparing(each -> each.text("mountPath")))
-        .map(
-            each -> {
-              Path volume = volumes.get(each.text("name"));
-              String mode = each.is("readOnly") || written.containsKey(volume) ? "ro " : "rw ";
-              return mode + each.text("mountPath") + " " + volume.resolve(each.text("subPath"));
-            })
+        .map(each -> {
+          Path volume = volumes.get(each.text("name"));
+          String mode = each.is("readOnly") || written.containsKey(volume) ? "ro " : "rw ";
+          return mode + each.text("mountPath") + " " + volume.resolve(each.text("subPath"));
+        })
         .collect(Collectors.joining("\n"));
   }
 
@@ -225,11 +224,10 @@ final class PodInputs {
   static String expand(String text, Map<String, String> variables) {
     return REFERENCE
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    found.group(1) == null
-                        ? "$"
-                        : variables.getOrDefault(found.group(1), found.group())));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                found.group(1) == null
+                    ? "$"
+                    : variables.getOrDefault(found.group(1), found.group())));
   }
 }

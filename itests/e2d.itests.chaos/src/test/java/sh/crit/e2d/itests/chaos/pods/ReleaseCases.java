@@ -149,11 +149,10 @@ final class ReleaseCases {
   private void loseAllVolumes() {
     release.pods().get(0).exec("e2d", "snapshot");
     clients.awaitWrites();
-    clients.duringRestore(
-        () -> {
-          Waits.pass(Duration.ofSeconds(10));
-          replaceAll(true);
-        });
+    clients.duringRestore(() -> {
+      Waits.pass(Duration.ofSeconds(10));
+      replaceAll(true);
+    });
     assertWhole();
   }
 

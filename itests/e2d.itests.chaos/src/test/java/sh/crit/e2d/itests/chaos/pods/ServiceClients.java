@@ -114,11 +114,10 @@ final class ServiceClients {
 
   /** The same for work after which the cluster is restored, which must bring back every write. */
   void duringRestore(Runnable work) {
-    duringOutage(
-        () -> {
-          lockAndWatch.expectLoss();
-          work.run();
-        });
+    duringOutage(() -> {
+      lockAndWatch.expectLoss();
+      work.run();
+    });
     Audit.afterLoss(history, auditor, Long.MAX_VALUE);
   }
 

@@ -1,5 +1,6 @@
 package sh.crit.e2d.shell.internal.control;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -7,11 +8,10 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.io.BufferedInputStream;
-import java.nio.channels.Channels;
 
 /** A client of the control socket that uses the protocol byte by byte. */
 public final class Client implements AutoCloseable {

@@ -84,11 +84,9 @@ class JsonPageTest {
     // Objects that the manual describes elsewhere appear only by name.
     assertEquals(
         fields(answer).stream()
-            .filter(
-                field ->
-                    !field.contains(".")
-                        || told.stream()
-                            .anyMatch(t -> t.startsWith(field.split("\\.", 2)[0] + ".")))
+            .filter(field ->
+                !field.contains(".")
+                    || told.stream().anyMatch(t -> t.startsWith(field.split("\\.", 2)[0] + ".")))
             .collect(toCollection(TreeSet::new)),
         told);
   }

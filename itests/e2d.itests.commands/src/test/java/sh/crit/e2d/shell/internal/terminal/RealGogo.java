@@ -47,9 +47,8 @@ public final class RealGogo implements AutoCloseable {
   private void installBuiltins() {
     if (!processor.getCommands().contains("gogo:echo")) {
       BuiltinCommands.all(processor, System::getProperty)
-          .forEach(
-              (target, functions) ->
-                  functions.forEach(name -> processor.addCommand("gogo", target, name)));
+          .forEach((target, functions) ->
+              functions.forEach(name -> processor.addCommand("gogo", target, name)));
     }
   }
 

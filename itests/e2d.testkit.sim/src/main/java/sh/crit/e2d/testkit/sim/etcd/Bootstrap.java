@@ -74,10 +74,8 @@ final class Bootstrap {
 
   static List<ListedMember> listedMembers(List<Ballot.Founder> founders, String token) {
     return founders.stream()
-        .map(
-            f ->
-                new ListedMember(
-                    Ids.ofMember(f.peerUrl(), token), f.name(), f.peerUrl(), "", false))
+        .map(f ->
+            new ListedMember(Ids.ofMember(f.peerUrl(), token), f.name(), f.peerUrl(), "", false))
         .toList();
   }
 

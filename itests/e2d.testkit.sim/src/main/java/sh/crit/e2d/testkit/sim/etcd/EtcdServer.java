@@ -96,11 +96,9 @@ public final class EtcdServer implements Raft.Outside {
       return;
     }
     leader()
-        .ifPresent(
-            l ->
-                l.raft.append(
-                    new RaftCommand.Publish(
-                        data.memberId, launch.name(), host.clientUrl(), nonce)));
+        .ifPresent(l ->
+            l.raft.append(
+                new RaftCommand.Publish(data.memberId, launch.name(), host.clientUrl(), nonce)));
   }
 
   /** Returns the leader, if this member knows and can reach one that is still the leader. */
@@ -144,11 +142,10 @@ public final class EtcdServer implements Raft.Outside {
   /** Returns since when this member has been connected with that one; empty if it is not. */
   Optional<Long> connectedSince(ListedMember listed) {
     return peer(listed)
-        .map(
-            s ->
-                Math.max(
-                    Math.max(startedAt, s.startedAt),
-                    net.network.upSince(Channel.PEER, node(), s.node())));
+        .map(s ->
+            Math.max(
+                Math.max(startedAt, s.startedAt),
+                net.network.upSince(Channel.PEER, node(), s.node())));
   }
 
   void receive(EtcdServer from, long to, RaftMessage message) {

@@ -37,9 +37,8 @@ public final class GetCommand extends DbCommand {
     return db.documents(words.get(0))
         .get(key)
         .map(DocumentText::line)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    words.get(0) + " has no row with the key " + String.join(" ", key), null));
+        .orElseThrow(() ->
+            new CommandFailure(
+                words.get(0) + " has no row with the key " + String.join(" ", key), null));
   }
 }

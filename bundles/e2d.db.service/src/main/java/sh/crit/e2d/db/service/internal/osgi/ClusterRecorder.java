@@ -34,12 +34,11 @@ final class ClusterRecorder implements AutoCloseable {
   private final E2dbConfig config;
   private final OwnCluster cluster;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread made = new Thread(work, "e2db-cluster-record");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread made = new Thread(work, "e2db-cluster-record");
+        made.setDaemon(true);
+        return made;
+      });
 
   /**
    * Starts the thread.
@@ -67,13 +66,11 @@ final class ClusterRecorder implements AutoCloseable {
     // changes.
     try (E2db db = E2db.connect(config)) {
       E2dbTable<ClusterRecord> table = db.table(ClusterRecord.class);
-      db.execute(
-          tx -> {
-            E2dbTable<ClusterRecord> rows = tx.in(table);
-            Instant since = rows.get(now.id()).map(ClusterRecord::since).orElse(now.since());
-            rows.upsert(
-                new ClusterRecord(now.id(), now.requiredClusterSize(), now.members(), since));
-          });
+      db.execute(tx -> {
+        E2dbTable<ClusterRecord> rows = tx.in(table);
+        Instant since = rows.get(now.id()).map(ClusterRecord::since).orElse(now.since());
+        rows.upsert(new ClusterRecord(now.id(), now.requiredClusterSize(), now.members(), since));
+      });
     } catch (E2dbException e) {
       LOG.debug("the cluster's record was not written: {}", e.getMessage());
     }

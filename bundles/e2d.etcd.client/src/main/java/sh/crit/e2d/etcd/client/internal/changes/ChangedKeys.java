@@ -115,10 +115,8 @@ public record ChangedKeys(String url, ChannelPool channels) {
           switch (WireFormat.getTagFieldNumber(tag)) {
             case RangeResponse.KVS_FIELD_NUMBER -> {
               page.add(
-                  call.read(
-                      in ->
-                          in.readMessage(
-                              KeyValue.parser(), ExtensionRegistryLite.getEmptyRegistry())));
+                  call.read(in ->
+                      in.readMessage(KeyValue.parser(), ExtensionRegistryLite.getEmptyRegistry())));
               bytes += page.getLast().getSerializedSize();
               more = bytes > PAGE_BYTES;
             }

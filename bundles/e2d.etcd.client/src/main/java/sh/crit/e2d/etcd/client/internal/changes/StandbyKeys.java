@@ -67,11 +67,9 @@ public final class StandbyKeys {
     ByteSequence key = ByteSequence.from(ROLE);
     List<Op> puts = new ArrayList<>();
     puts.add(Op.put(key, ByteSequence.from(role, UTF_8), PutOption.DEFAULT));
-    position.ifPresent(
-        at ->
-            puts.add(
-                Op.put(
-                    ByteSequence.from(POSITION), ByteSequence.from(text(at)), PutOption.DEFAULT)));
+    position.ifPresent(at ->
+        puts.add(
+            Op.put(ByteSequence.from(POSITION), ByteSequence.from(text(at)), PutOption.DEFAULT)));
     return txn ->
         txn.If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(revision)))
             .Then(puts.toArray(Op[]::new));
@@ -97,9 +95,8 @@ public final class StandbyKeys {
     return find(keys, POSITION)
         .map(key -> NUMBERS.matcher(key.getValue().toString(UTF_8)))
         .filter(Matcher::matches)
-        .map(
-            text ->
-                new Position(Long.parseUnsignedLong(text.group(1)), Long.parseLong(text.group(2))))
+        .map(text ->
+            new Position(Long.parseUnsignedLong(text.group(1)), Long.parseLong(text.group(2))))
         .orElse(Position.NONE);
   }
 

@@ -47,9 +47,8 @@ record UnaryCalls(String operation, String url, ChannelPool channels, Duration d
 
   /** For a request that jetcd's client cannot make. */
   <Q, A> A call(MethodDescriptor<Q, A> method, Q request) throws E2dException {
-    return timed(
-        member ->
-            ClientCalls.blockingUnaryCall(member.channel(), method, CallOptions.DEFAULT, request));
+    return timed(member ->
+        ClientCalls.blockingUnaryCall(member.channel(), method, CallOptions.DEFAULT, request));
   }
 
   /** For an answer that may not fit the heap. */

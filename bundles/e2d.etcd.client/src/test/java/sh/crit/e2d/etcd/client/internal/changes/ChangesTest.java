@@ -205,10 +205,9 @@ class ChangesTest {
       await()
           .during(Duration.ofSeconds(10))
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () ->
-                  client.grantedTtl(etcd.clientUrl, 77, DEADLINE).isPresent()
-                      && client.grantedTtl(etcd.clientUrl, 78, DEADLINE).isPresent());
+          .until(() ->
+              client.grantedTtl(etcd.clientUrl, 77, DEADLINE).isPresent()
+                  && client.grantedTtl(etcd.clientUrl, 78, DEADLINE).isPresent());
       assertEquals(3, replay.apply(revision(3, List.of(put("key", "w", 77, 2, 2)))));
     }
     await()

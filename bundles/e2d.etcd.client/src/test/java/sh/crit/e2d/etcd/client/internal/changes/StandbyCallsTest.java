@@ -93,11 +93,10 @@ class StandbyCallsTest {
         IntStream.rangeClosed(1, 600).mapToObj(i -> revision(i, put("key", i, 0))).toList();
     State before = state();
     FutureTask<Boolean> other =
-        new FutureTask<>(
-            () -> {
-              standby.mirror(url).apply(before, all, Map.of());
-              return true;
-            });
+        new FutureTask<>(() -> {
+          standby.mirror(url).apply(before, all, Map.of());
+          return true;
+        });
     new Thread(other).start();
     EtcdStandby.Mirror mirror = standby.mirror(url);
 

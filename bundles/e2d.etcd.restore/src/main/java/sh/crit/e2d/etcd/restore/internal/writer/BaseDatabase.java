@@ -66,24 +66,21 @@ final class BaseDatabase {
       throws IOException, CorruptDataException {
     requireKnownLayout();
     bucket(LEASE)
-        .passTo(
-            (bytes, at, key, value) -> {
-              if (!leases.load(bytes, at, key, value)) {
-                throw unknown("kind of lease");
-              }
-            });
+        .passTo((bytes, at, key, value) -> {
+          if (!leases.load(bytes, at, key, value)) {
+            throw unknown("kind of lease");
+          }
+        });
     ShareDone done = new ShareDone(progress);
     long size = Files.size(path);
     bucket(KEY)
-        .passTo(
-            (bytes, at, key, value) -> {
-              KeyRecords.Head head =
-                  KeyRecords.parse(bytes, at, key, value)
-                      .orElseThrow(() -> unknown("kind of record"));
-              keys.load(head, KeyRecords.isDeletion(key));
-              recordBytes += key + (long) value;
-              done.reach(recordBytes, size);
-            });
+        .passTo((bytes, at, key, value) -> {
+          KeyRecords.Head head =
+              KeyRecords.parse(bytes, at, key, value).orElseThrow(() -> unknown("kind of record"));
+          keys.load(head, KeyRecords.isDeletion(key));
+          recordBytes += key + (long) value;
+          done.reach(recordBytes, size);
+        });
     return new DatabaseReader(path).revision(file.root(), Optional.of(bucket(META)));
   }
 

@@ -200,19 +200,17 @@ public final class DirectWriter implements DatabaseWriter {
           }
         };
     pass(keys.latest(), collector, new ShareDone(share -> {}));
-    expired.drainTo(
-        (number, key, record) -> {
-          revision += number == 0 ? 1 : 0;
-          Delete change = new Delete(Bytes.of(key));
-          keys.apply(revision, change);
-          added.add(revision, number, change);
-        });
-    moving.drainTo(
-        (number, key, record) -> {
-          Put change = KeyRecords.moved(record, leases::heir);
-          keys.apply(++revision, change);
-          added.add(revision, 0, change);
-        });
+    expired.drainTo((number, key, record) -> {
+      revision += number == 0 ? 1 : 0;
+      Delete change = new Delete(Bytes.of(key));
+      keys.apply(revision, change);
+      added.add(revision, number, change);
+    });
+    moving.drainTo((number, key, record) -> {
+      Put change = KeyRecords.moved(record, leases::heir);
+      keys.apply(++revision, change);
+      added.add(revision, 0, change);
+    });
   }
 
   @Override

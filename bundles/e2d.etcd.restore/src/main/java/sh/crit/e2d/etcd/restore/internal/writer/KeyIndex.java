@@ -64,22 +64,20 @@ final class KeyIndex {
   /** Returns a test of whether the record with a number is the latest of a key that exists. */
   LongPredicate latest() throws IOException {
     DiskArray bits = new DiskArray(files, records / Long.SIZE + 1);
-    table.forEach(
-        row -> {
-          long number = table.get(row, RECORD);
-          bits.set(number / Long.SIZE, bits.get(number / Long.SIZE) | bit(number));
-        });
+    table.forEach(row -> {
+      long number = table.get(row, RECORD);
+      bits.set(number / Long.SIZE, bits.get(number / Long.SIZE) | bit(number));
+    });
     return number -> (bits.get(number / Long.SIZE) & bit(number)) != 0;
   }
 
   /** Passes on the lease of each key that has one, and {@code KnownLeases.share} of that key. */
   void forEachLease(BiConsumer<Long, Long> action) {
-    table.forEach(
-        row -> {
-          if (table.get(row, LEASE) != 0) {
-            action.accept(table.get(row, LEASE), table.name(row));
-          }
-        });
+    table.forEach(row -> {
+      if (table.get(row, LEASE) != 0) {
+        action.accept(table.get(row, LEASE), table.name(row));
+      }
+    });
   }
 
   private static long bit(long number) {

@@ -107,21 +107,20 @@ final class LeaseIndex {
   void age(KeyIndex keys, long seconds, KnownLeases known) throws IOException {
     findUsed(keys);
     Map<Long, Long> inherited = new HashMap<>();
-    table.forEach(
-        row -> {
-          long ttl = table.get(row, SECONDS);
-          long restored = known.restoredTtl(table.name(row), ttl, table.get(row, KEYS), seconds);
-          OptionalLong heir = known.heir(table.name(row), ttl, table.get(row, KEYS));
-          if (restored != 0 && heir.isPresent()) {
-            heirs.put(table.name(row), heir.getAsLong());
-            inherited.put(heir.getAsLong(), ttl);
-            restored = 0;
-          }
-          if (restored == 0 || restored != ttl) {
-            table.set(row, SECONDS, restored == 0 ? ENDED : restored);
-            table.set(row, STATE, GRANTED);
-          }
-        });
+    table.forEach(row -> {
+      long ttl = table.get(row, SECONDS);
+      long restored = known.restoredTtl(table.name(row), ttl, table.get(row, KEYS), seconds);
+      OptionalLong heir = known.heir(table.name(row), ttl, table.get(row, KEYS));
+      if (restored != 0 && heir.isPresent()) {
+        heirs.put(table.name(row), heir.getAsLong());
+        inherited.put(heir.getAsLong(), ttl);
+        restored = 0;
+      }
+      if (restored == 0 || restored != ttl) {
+        table.set(row, SECONDS, restored == 0 ? ENDED : restored);
+        table.set(row, STATE, GRANTED);
+      }
+    });
     for (Map.Entry<Long, Long> heir : inherited.entrySet()) {
       add(heir.getKey(), heir.getValue(), GRANTED);
     }
@@ -155,13 +154,12 @@ final class LeaseIndex {
   /** Computes the fingerprint of each lease's keys. */
   private void findUsed(KeyIndex keys) {
     table.forEach(row -> table.set(row, KEYS, 0));
-    keys.forEachLease(
-        (id, share) -> {
-          long row = table.find(id, 0);
-          if (row != DiskTable.MISSING) {
-            table.set(row, KEYS, table.get(row, KEYS) + share);
-          }
-        });
+    keys.forEachLease((id, share) -> {
+      long row = table.find(id, 0);
+      if (row != DiskTable.MISSING) {
+        table.set(row, KEYS, table.get(row, KEYS) + share);
+      }
+    });
   }
 
   private boolean hasKeys(long row) {
@@ -185,22 +183,20 @@ final class LeaseIndex {
   void write(BoltBucket backup, BucketWriter out) throws IOException, CorruptDataException {
     LongPredicate stored = row -> table.get(row, STATE) == STORED;
     try (DiskQueue ids = new DiskQueue(files, table.size(), Long::compareUnsigned)) {
-      table.forEach(
-          row -> {
-            if (!stored.test(row)) {
-              ids.add(table.name(row));
-            }
-          });
-      backup.passTo(
-          (bytes, at, key, value) -> {
-            long next = ByteBuffer.wrap(bytes).getLong(at);
-            while (!ids.isEmpty() && Long.compareUnsigned(ids.least(), next) < 0) {
-              writeGranted(ids.removeLeast(), out);
-            }
-            if (is(next, stored)) {
-              out.take(bytes, at, key, value);
-            }
-          });
+      table.forEach(row -> {
+        if (!stored.test(row)) {
+          ids.add(table.name(row));
+        }
+      });
+      backup.passTo((bytes, at, key, value) -> {
+        long next = ByteBuffer.wrap(bytes).getLong(at);
+        while (!ids.isEmpty() && Long.compareUnsigned(ids.least(), next) < 0) {
+          writeGranted(ids.removeLeast(), out);
+        }
+        if (is(next, stored)) {
+          out.take(bytes, at, key, value);
+        }
+      });
       while (!ids.isEmpty()) {
         writeGranted(ids.removeLeast(), out);
       }

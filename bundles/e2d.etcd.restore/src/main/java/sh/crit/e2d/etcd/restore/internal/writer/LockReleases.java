@@ -94,18 +94,17 @@ final class LockReleases {
     }
     LongPredicate latest = keys.latest();
     long[] number = {0};
-    read(
-        (head, deletion) -> {
-          if (latest.test(number[0]++) && heirs.containsKey(head.lease())) {
-            // PutRequest{1: key, 3: lease, 5: whether the value stays}
-            add(
-                PUT,
-                new MessageBuilder()
-                    .bytes(1, head.key())
-                    .number(3, heirs.get(head.lease()))
-                    .number(5, 1));
-          }
-        });
+    read((head, deletion) -> {
+      if (latest.test(number[0]++) && heirs.containsKey(head.lease())) {
+        // PutRequest{1: key, 3: lease, 5: whether the value stays}
+        add(
+            PUT,
+            new MessageBuilder()
+                .bytes(1, head.key())
+                .number(3, heirs.get(head.lease()))
+                .number(5, 1));
+      }
+    });
   }
 
   /**
@@ -140,13 +139,12 @@ final class LockReleases {
     file.root()
         .bucket(BaseDatabase.KEY)
         .orElseThrow()
-        .passTo(
-            (bytes, at, place, message) -> {
-              Optional<KeyRecords.Head> head = KeyRecords.parse(bytes, at, place, message);
-              if (head.isPresent()) {
-                records.take(head.get(), KeyRecords.isDeletion(place));
-              }
-            });
+        .passTo((bytes, at, place, message) -> {
+          Optional<KeyRecords.Head> head = KeyRecords.parse(bytes, at, place, message);
+          if (head.isPresent()) {
+            records.take(head.get(), KeyRecords.isDeletion(place));
+          }
+        });
   }
 
   private void grant(long lease, long seconds) throws IOException {

@@ -151,11 +151,10 @@ final class KubeadmMachine {
 
   private Stream<String> flagFiles(String names) {
     return pods.values().stream()
-        .flatMap(
-            pod ->
-                pod.flags().stream()
-                    .filter(flag -> flag.name().matches(names) && flag.value().startsWith("/"))
-                    .flatMap(flag -> pod.onHost(flag.value()).stream()));
+        .flatMap(pod ->
+            pod.flags().stream()
+                .filter(flag -> flag.name().matches(names) && flag.value().startsWith("/"))
+                .flatMap(flag -> pod.onHost(flag.value()).stream()));
   }
 
   /** Kubeconfigs, environment files, scripts and other static pods can all run commands. */

@@ -51,10 +51,8 @@ final class KubeadmYaml {
     etcd.remove("extraVolumes"); // kubeadm has no such field for etcd.
     etcd.put("dataDir", directories.data());
     if (etcd.get("extraEnvs") instanceof List<?> variables) {
-      variables.removeIf(
-          each ->
-              String.valueOf(mapping(each).get("name"))
-                  .matches("ETCD_(DATA_DIR|WAL_DIR|CONFIG_FILE)"));
+      variables.removeIf(each ->
+          String.valueOf(mapping(each).get("name")).matches("ETCD_(DATA_DIR|WAL_DIR|CONFIG_FILE)"));
     }
   }
 

@@ -42,15 +42,14 @@ public record StaticPod(
         .filter(container -> container.get("name").text().equals(name))
         .findFirst()
         .or(() -> containers.stream().findFirst())
-        .map(
-            c ->
-                new StaticPod(
-                    name,
-                    c.get("image").text(),
-                    flagsOf(c),
-                    mountsOf(c, volumes),
-                    environmentOf(c),
-                    c.get("workingDir").text()));
+        .map(c ->
+            new StaticPod(
+                name,
+                c.get("image").text(),
+                flagsOf(c),
+                mountsOf(c, volumes),
+                environmentOf(c),
+                c.get("workingDir").text()));
   }
 
   /** Returns the last value of a flag, given without dashes, unless that value is empty. */
