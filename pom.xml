@@ -75,7 +75,8 @@
     <osgi.promise.version>1.3.0</osgi.promise.version>
     <osgi.function.version>1.2.0</osgi.function.version>
     <parsson.version>1.1.9</parsson.version>
-    <gogo.runtime.version>1.2.0</gogo.runtime.version>
+    <!-- Held back: the parent POM of 1.2.0 could not be had. -->
+    <gogo.runtime.version>1.1.6</gogo.runtime.version>
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.jline.version>1.1.8</gogo.jline.version>
     <!-- Held back: Gogo does not accept JLine 4. -->
