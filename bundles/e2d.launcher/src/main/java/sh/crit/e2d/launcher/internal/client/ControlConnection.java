@@ -1,6 +1,5 @@
 package sh.crit.e2d.launcher.internal.client;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -8,7 +7,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -22,6 +20,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.commands.SocketStreams;
 import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running appliance of a data directory. */
@@ -43,8 +42,8 @@ final class ControlConnection implements AutoCloseable {
     this.files = files;
     this.channel = channel;
     this.watch = watch;
-    this.in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
-    this.out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+    this.in = SocketStreams.in(channel);
+    this.out = new DataOutputStream(new BufferedOutputStream(SocketStreams.out(channel)));
   }
 
   /**

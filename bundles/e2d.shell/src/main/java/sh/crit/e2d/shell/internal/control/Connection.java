@@ -1,10 +1,8 @@
 package sh.crit.e2d.shell.internal.control;
 
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -16,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.commands.SocketStreams;
 
 /**
  * One client. This thread reads from it as long as it is connected, while another one runs the
@@ -35,7 +34,7 @@ final class Connection implements AutoCloseable {
     this.socket = socket;
     this.opener = opener;
     this.threads = threads;
-    this.frames = new FrameWriter(Channels.newOutputStream(socket));
+    this.frames = new FrameWriter(SocketStreams.out(socket));
   }
 
   /**
@@ -47,8 +46,7 @@ final class Connection implements AutoCloseable {
   void serve(ScheduledExecutorService timer, long millis) {
     ScheduledFuture<?> deadline = timer.schedule(this::close, millis, TimeUnit.MILLISECONDS);
     try {
-      DataInputStream in =
-          new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
+      DataInputStream in = SocketStreams.in(socket);
       Request request = Request.read(in);
       if (deadline.cancel(false)) {
         frames.accept();

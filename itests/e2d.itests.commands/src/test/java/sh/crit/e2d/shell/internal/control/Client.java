@@ -1,6 +1,5 @@
 package sh.crit.e2d.shell.internal.control;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -8,10 +7,10 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import sh.crit.e2d.commands.SocketStreams;
 
 /** A client of the control socket that uses the protocol byte by byte. */
 public final class Client implements AutoCloseable {
@@ -29,8 +28,8 @@ public final class Client implements AutoCloseable {
   public Client(Path path) throws IOException {
     socket = SocketChannel.open(StandardProtocolFamily.UNIX);
     socket.connect(UnixDomainSocketAddress.of(path));
-    in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
-    out = new DataOutputStream(Channels.newOutputStream(socket));
+    in = SocketStreams.in(socket);
+    out = new DataOutputStream(SocketStreams.out(socket));
   }
 
   public static Reply run(Path path, boolean json, String... arguments) throws IOException {
