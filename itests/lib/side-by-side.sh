@@ -4,7 +4,7 @@
 
 cores=$(nproc)
 # In hundredths of a processor. The rest is for the peaks, such as three nodes that start.
-capacity=$((cores * 80))
+capacity=$((cores * 75))
 declare -A pid_of=() began_at=()
 
 peak_load=0

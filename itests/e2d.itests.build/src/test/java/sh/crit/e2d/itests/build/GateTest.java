@@ -62,7 +62,7 @@ class GateTest {
   void overlapsChecksAsFarAsTheProcessorsHaveRoom() throws Exception {
     // So many processors that the load of the real machine holds no check back.
     script.program("nproc", "echo 100");
-    jobs("gate 9 360 main", "rotation 8 320 even", "rotation 1 1 odd", "full 1 alone huge");
+    jobs("gate 9 450 main", "rotation 8 400 even", "rotation 1 1 odd", "full 1 alone huge");
     check("main", "until [ -e begun ]; do sleep 0.1; done; echo ended >> ran");
     program(
         "itests/checks/odd",
