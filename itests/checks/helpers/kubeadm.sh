@@ -305,6 +305,10 @@ separate_system() {
   mkdir -p "$work"/state/{usr,usr-work,dev}
   mount -t overlay -o "lowerdir=/usr,upperdir=$work/state/usr,workdir=$work/state/usr-work" overlay /usr
   cp -a /var/lib/dpkg "$work/state/lib/"
+  # This machine's Java may not be from a package.
+  printf '%s\n' 'Package: local-java' 'Status: install ok installed' 'Version: 25' 'Architecture: all' 'Maintainer: none' \
+    'Description: none' 'Provides: java25-runtime-headless' '' >>"$work/state/lib/dpkg/status"
+  touch "$work/state/lib/dpkg/info/local-java.list"
   for dir in /var/{backups,cache,tmp} $units{,-generators} /etc/systemd; do
     mkdir -p "$work/state/empty$dir"
     mount --bind "$work/state/empty$dir" "$dir"

@@ -49,15 +49,15 @@ make_package() { # name, more lines for its control file
   dpkg-deb -b "$1" "$1.deb" >/dev/null
 }
 
-# The agent needs a package from the image's mirror, as e2d needs Java on a real image.
+# The agent and e2d need a package from the image's mirror. It is empty, because this machine has a Java.
 prepare_agent() {
   mkdir -p mirror amazon-ssm-agent/usr/lib/systemd/system
   printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' \
     >amazon-ssm-agent/usr/lib/systemd/system/amazon-ssm-agent.service
-  make_package amazon-ssm-agent $'Depends: from-the-mirror\n'
-  make_package from-the-mirror
-  mv from-the-mirror.deb mirror/
-  (cd mirror && dpkg-deb -f ./*.deb && echo "Filename: ./from-the-mirror.deb" && stat -c 'Size: %s' ./*.deb &&
+  make_package amazon-ssm-agent $'Depends: openjdk-25-jre-headless\n'
+  make_package openjdk-25-jre-headless
+  mv openjdk-25-jre-headless.deb mirror/
+  (cd mirror && dpkg-deb -f ./*.deb && echo "Filename: ./openjdk-25-jre-headless.deb" && stat -c 'Size: %s' ./*.deb &&
     sha256sum ./*.deb | sed 's/ .*//; s/^/SHA256: /') >Packages
   mv Packages mirror/
   aws s3 mb "s3://amazon-ssm-$AWS_REGION" >/dev/null
