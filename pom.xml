@@ -83,8 +83,7 @@
     <jline.version>3.30.17</jline.version>
     <jetcd.version>0.8.7</jetcd.version>
     <grpc.version>1.86.0</grpc.version>
-    <!-- Held back: jetcd and gRPC are generated for 3.25, and bring it into the programs that use e2db. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- jetcd needs vertx-grpc, which uses internals of Vert.x. The two must have the same minor version. -->
     <vertx.version>5.2.5</vertx.version>
     <vertx.grpc.version>5.2.4</vertx.grpc.version>
