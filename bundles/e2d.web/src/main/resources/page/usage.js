@@ -63,7 +63,9 @@ function opener(part, kind) {
 }
 
 function tile({ item: part, width, height, style }, total) {
-  const words = `${part.name} ${bytes(part.size)}: ${figures(part)}`;
+  const amount = width >= 150 ? `${bytes(part.size)} · ${percent(part, total)}` : bytes(part.size);
+  // Speech input needs a label that contains the visible text.
+  const words = `${part.name} ${amount}: ${figures(part)}`;
   const large = width >= 190 && height >= 130;
   return el(
     part.id ? "button" : "div",
@@ -77,7 +79,7 @@ function tile({ item: part, width, height, style }, total) {
     el("span", { class: "old", style: { height: `${(part.old / part.size) * 100}%` } }),
     width >= 44 && [
       height >= 28 && el("strong", {}, part.name),
-      height >= 48 && width >= 76 && el("span", {}, bytes(part.size), width >= 150 && ` · ${percent(part, total)}`),
+      height >= 48 && width >= 76 && el("span", {}, amount),
       height >= 68 && width >= 92 && part.id !== "" && el("small", {}, count(part.keys, "key")),
     ],
   );
