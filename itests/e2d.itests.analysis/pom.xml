@@ -81,7 +81,8 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- Nothing is made of what was checked. -->
                 <arg>--should-stop=ifNoError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne</arg>
+                <!-- A long text block is easier to read under a name than within an expression. -->
+                <arg>-Xplugin:ErrorProne -Xep:InlineFormatString:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -50,7 +50,7 @@ public final class PluginSettings {
           all.addAll(MetatypeReader.read(zip.getInputStream(entry)));
         }
       }
-      return all;
+      return List.copyOf(all);
     } catch (IOException e) {
       // A node reports such a jar when it is to install it.
       return List.of();

@@ -41,24 +41,19 @@ public record Setting(String key, String value, String origin) {
 
   /** A value as it is written in a file. */
   public static String text(Object value) {
-    if (value instanceof Optional<?> maybe) {
-      return maybe.map(Setting::text).orElse("");
-    } else if (value instanceof Duration duration) {
-      return duration.isZero() ? "0" : GoDuration.format(duration);
-    } else if (value instanceof Listener listener) {
-      return new HostPort(listener.bindHost(), listener.port()).toString();
-    } else if (value instanceof WebAddresses web) {
-      return web.configured().or(web::loopback).map(HostPort::toString).orElse("off");
-    } else if (value instanceof BackupInterval interval) {
-      return interval.auto() ? "auto" : text(interval.period());
-    } else if (value instanceof Enum<?> word) {
-      return word.name().toLowerCase(Locale.ROOT);
-    } else if (value instanceof List<?> list) {
-      return list.stream().map(Setting::text).collect(Collectors.joining(", "));
-    } else if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream().map(Object::toString).collect(Collectors.joining(", "));
-    }
-    return value.toString();
+    return switch (value) {
+      case Optional<?> maybe -> maybe.map(Setting::text).orElse("");
+      case Duration duration -> duration.isZero() ? "0" : GoDuration.format(duration);
+      case Listener listener -> new HostPort(listener.bindHost(), listener.port()).toString();
+      case WebAddresses web ->
+          web.configured().or(web::loopback).map(HostPort::toString).orElse("off");
+      case BackupInterval interval -> interval.auto() ? "auto" : text(interval.period());
+      case Enum<?> word -> word.name().toLowerCase(Locale.ROOT);
+      case List<?> list -> list.stream().map(Setting::text).collect(Collectors.joining(", "));
+      case Map<?, ?> map ->
+          map.entrySet().stream().map(Object::toString).collect(Collectors.joining(", "));
+      default -> value.toString();
+    };
   }
 
   /** The words for where a value was set; null stands for its default. */

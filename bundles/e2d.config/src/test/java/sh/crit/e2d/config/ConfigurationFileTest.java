@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -76,14 +77,15 @@ class ConfigurationFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void keepsTheMarkTheModeAndTheLinkAndLeavesNoCopy(String encoding) throws Exception {
-    Path real = Files.write(file, "\ufeffzone: a\r\n".getBytes(encoding));
+    Path real = Files.write(file, "\ufeffzone: a\r\n".getBytes(Charset.forName(encoding)));
     Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
     Files.writeString(dir.resolve(".e2d.yaml.new-999999999"), "of a command that was killed");
     file = Files.createSymbolicLink(dir.resolve("link"), real);
 
     shellOfAnotherUser(Map.of()).apply(request(file, "zone", "b"));
 
-    assertArrayEquals("\ufeffzone: b\r\n".getBytes(encoding), Files.readAllBytes(real));
+    assertArrayEquals(
+        "\ufeffzone: b\r\n".getBytes(Charset.forName(encoding)), Files.readAllBytes(real));
     assertEquals("rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(real)));
     assertTrue(Files.isSymbolicLink(file));
     assertEquals(Set.of("e2d.yaml", "link"), Set.of(dir.toFile().list()));

@@ -36,7 +36,7 @@ class OnlineTest {
   private static final Duration LONG = Duration.ofMinutes(2);
   private static final int ROWS = 2000;
   private static final int WRITERS = 4;
-  private static final Comparator<After.Member> BY_ID = Comparator.comparing(After.Member::id);
+  private static final Comparator<After.Member> BY_ID = Comparator.comparingInt(After.Member::id);
 
   static final class Before {
     @Table("members")

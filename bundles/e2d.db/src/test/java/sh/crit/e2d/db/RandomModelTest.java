@@ -156,7 +156,7 @@ class RandomModelTest {
 
   /** Makes one change; inside of a transaction only changes that do not abort it. */
   private void change(E2dbTable<Item> table, Map<Key, Item> rows) {
-    boolean inside = table != items;
+    boolean inside = !table.equals(items);
     Item item = item();
     Key key = Key.of(item);
     switch (random.nextInt(5)) {
@@ -201,29 +201,29 @@ class RandomModelTest {
   }
 
   private Question question(int depth) {
-    switch (random.nextInt(depth > 2 ? 9 : 13)) {
+    return switch (random.nextInt(depth > 2 ? 9 : 13)) {
       case 0 -> {
         int a = random.nextInt(4) - 1;
-        return new Question(Filter.eq(Item::a, a), item -> item.a() == a);
+        yield new Question(Filter.eq(Item::a, a), item -> item.a() == a);
       }
       case 1 -> {
         String city = random.nextInt(4) == 0 ? null : text(3);
-        return new Question(
+        yield new Question(
             Filter.eq(Item::city, city), item -> java.util.Objects.equals(city, item.city()));
       }
       case 2 -> {
         Optional<Integer> code = Optional.of(random.nextInt(12));
-        return new Question(Filter.eq(Item::code, code), item -> item.code().equals(code));
+        yield new Question(Filter.eq(Item::code, code), item -> item.code().equals(code));
       }
       case 3 -> {
         int age = random.nextInt(6) - 2;
-        return random.nextBoolean()
+        yield random.nextBoolean()
             ? new Question(Filter.lt(Item::age, age), item -> item.age() < age)
             : new Question(Filter.ge(Item::age, age), item -> item.age() >= age);
       }
       case 4 -> {
         String city = text(3);
-        return random.nextBoolean()
+        yield random.nextBoolean()
             ? new Question(
                 Filter.gt(Item::city, city),
                 item -> item.city() != null && item.city().compareTo(city) > 0)
@@ -233,11 +233,11 @@ class RandomModelTest {
       }
       case 5 -> {
         String tag = text(3);
-        return new Question(Filter.contains(Item::tags, tag), item -> item.tags().contains(tag));
+        yield new Question(Filter.contains(Item::tags, tag), item -> item.tags().contains(tag));
       }
       case 6 -> {
         int score = random.nextInt(4);
-        return random.nextBoolean()
+        yield random.nextBoolean()
             ? new Question(
                 Filter.ne(Item::score, Optional.of(score)),
                 item -> !item.score().equals(Optional.of(score)))
@@ -247,40 +247,40 @@ class RandomModelTest {
       }
       case 7 -> {
         List<String> cities = List.of(text(3), text(3));
-        return new Question(
+        yield new Question(
             Filter.in(Item::city, cities), item -> cities.contains(String.valueOf(item.city())));
       }
       case 8 -> {
         String prefix = random.nextBoolean() ? "" : text(3);
-        return new Question(
+        yield new Question(
             Filter.startsWith(Item::city, prefix),
             item -> item.city() != null && item.city().startsWith(prefix));
       }
       case 9 -> {
         Question one = question(depth + 1);
-        return new Question(Filter.not(one.filter()), one.meaning().negate());
+        yield new Question(Filter.not(one.filter()), one.meaning().negate());
       }
       case 10 -> {
         Question one = question(depth + 1);
         Question two = question(depth + 1);
-        return new Question(Filter.or(one.filter(), two.filter()), one.meaning().or(two.meaning()));
+        yield new Question(Filter.or(one.filter(), two.filter()), one.meaning().or(two.meaning()));
       }
       default -> {
         Question one = question(depth + 1);
         Question two = question(depth + 1);
-        return new Question(
+        yield new Question(
             Filter.and(one.filter(), two.filter()), one.meaning().and(two.meaning()));
       }
-    }
+    };
   }
 
   private static final Map<String, Comparator<Item>> ORDERS =
       Map.of(
-          "a", Comparator.comparing(Item::a),
+          "a", Comparator.comparingInt(Item::a),
           "b", Comparator.comparing(Item::b),
           "city", nullsFirst(Item::city),
-          "age", Comparator.comparing(Item::age),
-          "number", Comparator.comparing(Item::number),
+          "age", Comparator.comparingInt(Item::age),
+          "number", Comparator.comparingInt(Item::number),
           "code", nullsFirst(item -> item.code().orElse(null)),
           "score", nullsFirst(item -> item.score().orElse(null)));
 
@@ -298,7 +298,7 @@ class RandomModelTest {
     int limit = random.nextInt(3) == 0 ? random.nextInt(4) : 1000;
 
     Query<Item> query = table.where(question.filter());
-    Comparator<Item> comparator = Comparator.comparing(item -> 0);
+    Comparator<Item> comparator = Comparator.comparingInt(item -> 0);
     for (String field : order) {
       query = query.orderBy(field);
       comparator = comparator.thenComparing(ORDERS.get(field));

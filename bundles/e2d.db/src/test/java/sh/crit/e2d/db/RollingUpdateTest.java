@@ -343,7 +343,7 @@ class RollingUpdateTest {
                       case "size" -> user.size();
                       default -> 0;
                     })
-                .thenComparing(NewUsers.User::id);
+                .thenComparingInt(NewUsers.User::id);
         List<NewUsers.User> wanted =
             all.stream().filter(user -> matches(user, filter)).sorted(by).toList();
         Query<NewUsers.User> query = users.where(FILTERS.get(i)).orderBy(order);

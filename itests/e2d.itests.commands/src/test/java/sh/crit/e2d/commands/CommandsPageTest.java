@@ -39,7 +39,7 @@ class CommandsPageTest {
   private static Declaration command(String line) {
     return CATALOG.listed().stream()
         .filter(command -> (line + " ").startsWith(command.name() + " "))
-        .max(Comparator.comparing(command -> command.name().length()))
+        .max(Comparator.comparingInt(command -> command.name().length()))
         .orElseThrow(() -> new AssertionError("there is no e2d " + line));
   }
 

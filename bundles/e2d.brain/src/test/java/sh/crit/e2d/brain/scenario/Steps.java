@@ -14,60 +14,41 @@ final class Steps {
 
   /** The step in the notation of a scenario. */
   static String render(Step step) {
-    if (step instanceof Step.Vote vote) {
-      return "vote " + ballot(vote.ballot());
-    } else if (step instanceof Step.Found found) {
-      return "found " + ballot(found.ballot());
-    } else if (step instanceof Step.Prepare prepare) {
-      return "prepare " + ballot(prepare.ballot());
-    } else if (step instanceof Step.Prove prove) {
-      return "prove " + prove.backup().id();
-    } else if (step instanceof Step.MarkRestored mark) {
-      return "mark " + ballot(mark.ballot());
-    } else if (step instanceof Step.Uncommit uncommit) {
-      return "uncommit " + ballot(uncommit.ballot());
-    } else if (step instanceof Step.StandBy standBy) {
-      return "stand-by for " + standBy.rewind().backup();
-    } else if (step instanceof Step.Withdraw withdraw) {
-      return "withdraw " + withdraw.rewind().backup();
-    } else if (step instanceof Step.MoveDataAsideForRestore makeWay) {
-      return "make-way for " + makeWay.rewind().backup();
-    } else if (step instanceof Step.StartExisting) {
-      return "restart";
-    } else if (step instanceof Step.AddLearner add) {
-      return "add-learner " + node(add.peerUrl());
-    } else if (step instanceof Step.UpdateAddress update) {
-      return "update #" + HexId.format(update.memberId()) + " to " + node(update.peerUrl());
-    } else if (step instanceof Step.Join join) {
-      return "join #" + HexId.format(join.memberId()) + " of " + names(join.initialCluster());
-    } else if (step instanceof Step.Promote promote) {
-      return "promote #" + HexId.format(promote.memberId());
-    } else if (step instanceof Step.RemoveStale remove) {
-      return "remove #" + HexId.format(remove.member().id());
-    } else if (step instanceof Step.RemoveMember evict) {
-      return "evict #" + HexId.format(evict.member().id()) + (evict.dead() ? " dead" : "");
-    } else if (step instanceof Step.Leave leave) {
-      return "leave #" + HexId.format(leave.member().id());
-    } else if (step instanceof Step.MoveLeader move) {
-      return "move-leader #" + HexId.format(move.to().id());
-    } else if (step instanceof Step.RemoveGone gone) {
-      return "evict #" + HexId.format(gone.member().id()) + " gone";
-    } else if (step instanceof Step.StoreRemains) {
-      return "store-remains";
-    } else if (step instanceof Step.StopReplaced) {
-      return "stop-replaced";
-    } else if (step instanceof Step.GiveUpCluster) {
-      return "give-up";
-    } else if (step instanceof Step.Halt) {
-      return "halt";
-    } else if (step instanceof Step.Recover recover) {
-      return "recover " + recover.ballot().lastTerm() + "/" + recover.ballot().lastIndex();
-    } else if (step instanceof Step.MoveAside aside) {
-      return "move-aside "
-          + aside.reason()
-          + (aside.clusterGoesOn() ? " beside " + HexId.format(aside.removedBy()) : "");
-    }
-    throw new IllegalArgumentException("no notation for " + step);
+    return switch (step) {
+      case Step.Vote vote -> "vote " + ballot(vote.ballot());
+      case Step.Found found -> "found " + ballot(found.ballot());
+      case Step.Prepare prepare -> "prepare " + ballot(prepare.ballot());
+      case Step.Prove prove -> "prove " + prove.backup().id();
+      case Step.MarkRestored mark -> "mark " + ballot(mark.ballot());
+      case Step.Uncommit uncommit -> "uncommit " + ballot(uncommit.ballot());
+      case Step.StandBy standBy -> "stand-by for " + standBy.rewind().backup();
+      case Step.Withdraw withdraw -> "withdraw " + withdraw.rewind().backup();
+      case Step.MoveDataAsideForRestore makeWay -> "make-way for " + makeWay.rewind().backup();
+      case Step.StartExisting _ -> "restart";
+      case Step.AddLearner add -> "add-learner " + node(add.peerUrl());
+      case Step.UpdateAddress update ->
+          "update #" + HexId.format(update.memberId()) + " to " + node(update.peerUrl());
+      case Step.Join join ->
+          "join #" + HexId.format(join.memberId()) + " of " + names(join.initialCluster());
+      case Step.Promote promote -> "promote #" + HexId.format(promote.memberId());
+      case Step.RemoveStale remove -> "remove #" + HexId.format(remove.member().id());
+      case Step.RemoveMember evict ->
+          "evict #" + HexId.format(evict.member().id()) + (evict.dead() ? " dead" : "");
+      case Step.Leave leave -> "leave #" + HexId.format(leave.member().id());
+      case Step.MoveLeader move -> "move-leader #" + HexId.format(move.to().id());
+      case Step.RemoveGone gone -> "evict #" + HexId.format(gone.member().id()) + " gone";
+      case Step.StoreRemains _ -> "store-remains";
+      case Step.StopReplaced _ -> "stop-replaced";
+      case Step.GiveUpCluster _ -> "give-up";
+      case Step.Halt _ -> "halt";
+      case Step.Recover recover ->
+          "recover " + recover.ballot().lastTerm() + "/" + recover.ballot().lastIndex();
+      case Step.MoveAside aside ->
+          "move-aside "
+              + aside.reason()
+              + (aside.clusterGoesOn() ? " beside " + HexId.format(aside.removedBy()) : "");
+      default -> throw new IllegalArgumentException("no notation for " + step);
+    };
   }
 
   /** A step that was done before. Only steps whose report changes a decision are known. */

@@ -133,7 +133,7 @@ final class PemText {
       // The dashes may be followed by those of the next block.
       at = end.end();
     }
-    return blocks;
+    return List.copyOf(blocks);
   }
 
   /** Text around the blocks may be in any encoding. */

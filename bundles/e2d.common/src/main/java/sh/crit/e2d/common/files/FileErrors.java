@@ -38,13 +38,13 @@ public final class FileErrors {
 
   /** Returns the file and the reason. */
   public static String fileAndReason(IOException e) {
-    if (e instanceof NoSuchFileException missing) {
-      return missing.getFile() + " cannot be created there, or was deleted";
-    } else if (e instanceof AccessDeniedException denied) {
-      return denied.getFile() + ": permission denied";
-    } else if (e instanceof FileSystemException other && other.getReason() == null) {
-      return other.getMessage() + " (" + reason(other) + ")";
-    }
-    return String.valueOf(e.getMessage());
+    return switch (e) {
+      case NoSuchFileException missing ->
+          missing.getFile() + " cannot be created there, or was deleted";
+      case AccessDeniedException denied -> denied.getFile() + ": permission denied";
+      case FileSystemException other when other.getReason() == null ->
+          other.getMessage() + " (" + reason(other) + ")";
+      default -> String.valueOf(e.getMessage());
+    };
   }
 }

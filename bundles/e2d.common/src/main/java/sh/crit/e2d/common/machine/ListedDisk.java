@@ -126,7 +126,7 @@ public record ListedDisk(Path place, String source, List<String> options, Path l
       // Not every system has systemd.
       return List.of();
     }
-    return files;
+    return List.copyOf(files);
   }
 
   /** A comment in another encoding does not make the other lines unreadable. */

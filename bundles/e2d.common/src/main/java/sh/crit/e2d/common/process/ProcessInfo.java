@@ -222,7 +222,7 @@ public final class ProcessInfo {
     } catch (IOException | DirectoryIteratorException e) {
       return List.of();
     }
-    return files;
+    return List.copyOf(files);
   }
 
   /**

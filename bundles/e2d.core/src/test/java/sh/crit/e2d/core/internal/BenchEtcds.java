@@ -253,7 +253,7 @@ public class BenchEtcds implements EtcdCluster {
   @Override
   public void settle(String endpoint, Duration deadline) throws E2dException {
     settled.add(endpoint);
-    MemberStatus unused = status(endpoint, deadline);
+    var _ = status(endpoint, deadline);
   }
 
   @Override

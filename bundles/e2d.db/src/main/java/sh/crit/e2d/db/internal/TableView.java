@@ -43,7 +43,7 @@ final class TableView<T> implements E2dbTable<T> {
   static <T> TableView<T> of(String method, E2dbTable<T> table, Scope home) {
     TableView<T> view =
         (TableView<T>) ArgumentChecks.asked(table, method, "a table of this database");
-    if (view.scope.home() != home) {
+    if (!view.scope.home().equals(home)) {
       throw new E2dbException(
           Reason.BAD_QUERY,
           method,

@@ -100,7 +100,7 @@ class WatchTest {
               new Updated<>(job(2, "new"), job(2, "done")),
               new Inserted<>(job(3, "new"))),
           together.list().stream()
-              .sorted(java.util.Comparator.comparing(change -> change.row().id()))
+              .sorted(java.util.Comparator.comparingInt(change -> change.row().id()))
               .toList());
       Changes<Job> last = next(watch);
       assertEquals(List.of(new Deleted<>(job(3, "new"))), last.list());

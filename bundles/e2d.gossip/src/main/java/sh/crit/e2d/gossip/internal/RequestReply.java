@@ -148,7 +148,7 @@ final class RequestReply implements Questions, AutoCloseable {
     long id = lastId.incrementAndGet();
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     pending.put(id, new Pending(to.peer(), reply));
-    var unused = reply.whenComplete((value, failure) -> pending.remove(id));
+    var _ = reply.whenComplete((value, failure) -> pending.remove(id));
     PeerMessage question = new PeerMessage(Kind.QUESTION, id, to.last().sequence(), topic, text);
     try {
       transport.send(to.peer(), question.encode());

@@ -37,7 +37,7 @@ final class SuspectCheck extends VERIFY_SUSPECT2 {
   private synchronized void lookSoon() {
     if (!looking && !suspects.isEmpty()) {
       looking = true;
-      Future<?> unused = timer.schedule(this::checkSuspects, timeout, TimeUnit.MILLISECONDS);
+      Future<?> _ = timer.schedule(this::checkSuspects, timeout, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -84,7 +84,7 @@ class MergerTest {
   private static final class Delay extends Protocol {
     @Override
     public Object down(Message message) {
-      Future<?> unused =
+      Future<?> _ =
           getTransport()
               .getTimer()
               .schedule(() -> down_prot.down(message), 120, TimeUnit.MILLISECONDS, false);

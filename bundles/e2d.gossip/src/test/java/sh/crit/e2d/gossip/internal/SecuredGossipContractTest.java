@@ -66,7 +66,7 @@ class SecuredGossipContractTest extends GossipContractTest {
             new GossipSettings(
                 address,
                 address,
-                credentials == GossipCredentials.NONE
+                credentials.equals(GossipCredentials.NONE)
                     ? Optional.empty()
                     : Optional.of(authority.keyFile())),
             credentials,

@@ -32,6 +32,6 @@ final class WordWrap {
       rest = rest.substring(end).stripLeading();
     }
     lines.add(rest);
-    return lines;
+    return List.copyOf(lines);
   }
 }

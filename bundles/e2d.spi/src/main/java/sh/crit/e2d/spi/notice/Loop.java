@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -266,7 +265,7 @@ public final class Loop implements AutoCloseable {
   public static boolean schedule(ScheduledExecutorService pool, Duration delay, Runnable task) {
     while (true) {
       try {
-        Future<?> unused = pool.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = pool.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         return true;
       } catch (RejectedExecutionException e) {
         return false;

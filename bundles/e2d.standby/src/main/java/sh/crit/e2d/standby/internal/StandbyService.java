@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +114,7 @@ final class StandbyService implements StandbyControl {
 
   /** Nobody waits for the answer: a node that misses this looks by itself a little later. */
   private void wake(NodeInfo peer) {
-    Future<?> unused = services.questions().ask(peer, WAKE, "", WAKE_DEADLINE);
+    var _ = services.questions().ask(peer, WAKE, "", WAKE_DEADLINE);
   }
 
   @Override

@@ -77,7 +77,7 @@ class RecoveredPrimaryTest {
     recover();
     assertWaits();
 
-    List<String> unused = node.standby().follow("").action().run();
+    var _ = node.standby().follow("").action().run();
     world.pass(30_000);
     assertStartedOver(first);
 

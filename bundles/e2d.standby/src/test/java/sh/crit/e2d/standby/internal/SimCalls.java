@@ -114,7 +114,7 @@ record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements E
 
   @Override
   public void expireLeases(String endpoint, State read, Duration age) throws E2dException {
-    SimEtcd unused = etcd();
+    var _ = etcd();
   }
 
   @Override

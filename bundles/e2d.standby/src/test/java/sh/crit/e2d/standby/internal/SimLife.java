@@ -71,7 +71,7 @@ final class SimLife implements StandbyNode, Replication {
   @Override
   public Optional<Note> read(String url, String name) throws E2dException {
     Optional<Note> note = store(url).read(name);
-    SimBucket unused = store(url);
+    var _ = store(url);
     boolean compares = world.mutant == SimMutant.COMPARES_CLOCKS && name.startsWith("heartbeat");
     return compares ? note.filter(this::isFresh) : note;
   }
@@ -158,7 +158,7 @@ final class SimLife implements StandbyNode, Replication {
 
       @Override
       public void probe(String id, Path to) throws E2dException {
-        SimBucket.Backup unused = store(url).backup(id);
+        var _ = store(url).backup(id);
       }
 
       @Override
@@ -241,7 +241,7 @@ final class SimLife implements StandbyNode, Replication {
           // Verifying the backup takes its time.
           pause(world.random.nextInt(10_000));
           region.verifying.run();
-          List<String> unused = last.run();
+          var _ = last.run();
           requireAlive();
           world.require(replaced.equals(region.etcd), "another cluster is replaced than planned");
           world.require(

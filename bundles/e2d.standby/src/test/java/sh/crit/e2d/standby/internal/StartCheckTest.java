@@ -35,7 +35,7 @@ class StartCheckTest {
     memory = new StandbyMemory(new StandbyMemory.FileDisk(dir.resolve("standby.json")));
     Succession followed = Succession.NONE.followedAt(world.now()).numbered(world.now());
     assertTrue(memory.see(followed));
-    Succession unused =
+    var _ =
         parts
             .store()
             .replace(

@@ -176,7 +176,7 @@ class TakeoverTest {
   void aPrimaryThatIsAskedStoresItsChangesAtOnce() throws E2dException {
     long revision = primary.etcd.revision;
 
-    PreparedOrder unused = plan(false, NO_LOSS);
+    var _ = plan(false, NO_LOSS);
 
     assertTrue(primary.flushed >= revision, () -> primary.flushed + " of " + revision);
   }
@@ -211,7 +211,7 @@ class TakeoverTest {
 
     assertEquals(basis, confirmed.basis());
     assertEquals(21_000, (double) (world.millis() - begun), 1000);
-    List<String> unused = confirmed.action().run();
+    var _ = confirmed.action().run();
     assertTrue(standby.takesWrites());
   }
 
@@ -225,7 +225,7 @@ class TakeoverTest {
     assertFails(plan(false, "maximum data loss").action()::run, "only a newer backup goes on");
     assertFalse(standby.takesWrites());
 
-    List<String> unused = plan(true, "maximum data loss").action().run();
+    var _ = plan(true, "maximum data loss").action().run();
     assertTrue(standby.takesWrites());
   }
 
@@ -423,7 +423,7 @@ class TakeoverTest {
     world.pass(20_000);
     assertTrue(standby.etcd.full);
 
-    List<String> unused = node.standby().follow("").action().run();
+    var _ = node.standby().follow("").action().run();
 
     world.pass(10_000);
     assertTakesOverWithAllWrites(plan(false, NO_LOSS));

@@ -145,7 +145,7 @@ final class WebServer implements AutoCloseable {
         LOG.warn("{}", now);
       }
       problem = Optional.of(now);
-      var unused = timer.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(this::start, retry.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

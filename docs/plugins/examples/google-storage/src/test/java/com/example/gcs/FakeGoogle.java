@@ -40,7 +40,7 @@ final class FakeGoogle implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Kept(byte[] bytes, long generation, Instant made) {}
 
-  private static final class Session {
+  static final class Session {
     String key;
     final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   }

@@ -37,7 +37,7 @@ final class ExampleStore implements Store {
   /** What your cloud does: it holds a condition at the very moment of a change. */
   static final class Bucket {
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Kept(byte[] bytes, StoredObject object) {}
+    record Kept(byte[] bytes, StoredObject object) {}
 
     private final TreeMap<String, Kept> objects = new TreeMap<>();
     private long version;

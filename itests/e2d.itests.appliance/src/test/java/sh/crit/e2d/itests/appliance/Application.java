@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -76,12 +75,12 @@ final class Application implements AutoCloseable {
         String key = (megabyte < free ? "gone/" : "kept/") + megabyte + "/" + i;
         all.addSuccess(RequestOp.newBuilder().setRequestPut(put(key, ByteString.copyFrom(value))));
       }
-      var unused = kv(60).txn(all.build());
+      var _ = kv(60).txn(all.build());
     }
     DeleteRangeRequest gone =
         DeleteRangeRequest.newBuilder().setKey(bytes("gone/")).setRangeEnd(bytes("gone0")).build();
     long revision = kv(60).deleteRange(gone).getHeader().getRevision();
-    var unused =
+    var _ =
         kv(60)
             .compact(
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
@@ -108,7 +107,7 @@ final class Application implements AutoCloseable {
   }
 
   private void every(long millis, Runnable task) {
-    Future<?> unused = threads.scheduleWithFixedDelay(task, 0, millis, TimeUnit.MILLISECONDS);
+    var _ = threads.scheduleWithFixedDelay(task, 0, millis, TimeUnit.MILLISECONDS);
   }
 
   private void write(String key) {
@@ -169,7 +168,7 @@ final class Application implements AutoCloseable {
       @Override
       public void onCompleted() {
         if (!threads.isShutdown()) {
-          Future<?> unused = threads.schedule(open, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+          var _ = threads.schedule(open, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
         }
       }
     };

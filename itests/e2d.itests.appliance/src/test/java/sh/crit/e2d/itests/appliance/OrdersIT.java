@@ -80,7 +80,7 @@ class OrdersIT {
 
   private Node follower() {
     Node leader = cluster.leader();
-    return nodes.stream().filter(n -> n != leader).findFirst().orElseThrow();
+    return nodes.stream().filter(n -> !n.equals(leader)).findFirst().orElseThrow();
   }
 
   private static long newestBackup(Node node) {
@@ -126,7 +126,7 @@ class OrdersIT {
   @Order(2)
   void leadershipIsTransferred() {
     Node from = cluster.leader();
-    Node to = nodes.get(from == nodes.get(0) ? 1 : 0);
+    Node to = nodes.get(from.equals(nodes.get(0)) ? 1 : 0);
 
     assertEquals(0, nodes.get(2).e2d("move-leader", to.reports("node")).exit());
 
@@ -146,7 +146,7 @@ class OrdersIT {
 
     node.awaitStatus("to have left", s -> s.get("reason").getAsString().contains("has left"));
     await().until(() -> !Files.exists(node.files().member()));
-    Node other = nodes.get(node == nodes.get(0) ? 1 : 0);
+    Node other = nodes.get(node.equals(nodes.get(0)) ? 1 : 0);
     assertEquals(2, other.members().size());
     assertEquals(0, node.e2d("resume").exit());
     cluster.assertWhole();
@@ -252,7 +252,11 @@ class OrdersIT {
   void aMemberIsRemovedAfterABackupOnAnyNodeAndJoinsAnew() {
     Node follower = follower();
     Node leader = cluster.leader();
-    Node other = nodes.stream().filter(n -> n != leader && n != follower).findFirst().orElseThrow();
+    Node other =
+        nodes.stream()
+            .filter(n -> !n.equals(leader) && !n.equals(follower))
+            .findFirst()
+            .orElseThrow();
     String name = other.reports("node");
     assertEquals(1, other.e2d("remove", name).exit(), "it does not remove itself");
     long revision = write(other, "before the order");
@@ -317,7 +321,7 @@ class OrdersIT {
   void aSurvivorGoesOnAloneWhenTheOthersAreGoneForGood() {
     Node survivor = cluster.leader();
     long revision = write(survivor, "before the loss");
-    List<Node> others = nodes.stream().filter(n -> n != survivor).toList();
+    List<Node> others = nodes.stream().filter(n -> !n.equals(survivor)).toList();
     others.forEach(Node::powerOff);
     String name = survivor.reports("node");
     survivor.awaitStatus(
@@ -342,7 +346,7 @@ class OrdersIT {
   @Order(12)
   void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {
     Node liar = follower();
-    List<Node> others = nodes.stream().filter(n -> n != liar).toList();
+    List<Node> others = nodes.stream().filter(n -> !n.equals(liar)).toList();
     List<ProcessHandle> etcds = others.stream().map(n -> n.etcd().orElseThrow()).toList();
     liar.powerOff();
     List<String> members = nodes.stream().map(Node::peerUrl).toList();

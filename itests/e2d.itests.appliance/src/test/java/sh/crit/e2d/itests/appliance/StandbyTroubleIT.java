@@ -183,7 +183,7 @@ class StandbyTroubleIT {
     servesPagesAndReadsOnly(standby);
     standby.killJvm();
     Path hole = chunkOf(primary, "2");
-    Path unused = chunkOf(primary, "3");
+    var _ = chunkOf(primary, "3");
     primary.killJvm();
     // Not earlier: a primary that finds its last chunk missing writes it again.
     Files.delete(hole);

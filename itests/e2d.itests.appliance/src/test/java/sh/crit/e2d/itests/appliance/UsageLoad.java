@@ -62,7 +62,7 @@ public final class UsageLoad {
                       .setKey(key)
                       .setValue(ByteString.copyFrom(value, 0, size - key.size()))));
       if (i == end - 1 || all.getSuccessCount() >= TRANSACTION_BYTES / size) {
-        var unused =
+        var _ =
             KVGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES).txn(all.build());
         all.clear();
       }

@@ -64,7 +64,7 @@ class VersionsIT {
     Map<String, Path> etcds = new TreeMap<>();
     EtcdBinaries.all()
         .map(EtcdBinaries::etcd)
-        .sorted(Comparator.comparing(VersionsIT::patch))
+        .sorted(Comparator.comparingInt(VersionsIT::patch))
         .forEach(etcd -> etcds.put(version(etcd).substring(0, 3), etcd));
     assumeTrue(
         etcds.keySet().containsAll(NEEDED),

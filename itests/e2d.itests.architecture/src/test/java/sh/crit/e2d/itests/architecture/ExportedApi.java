@@ -64,7 +64,7 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
         wrongVersion(old, now, promise).forEach(why -> found.add(name + " " + why));
       }
     });
-    return found;
+    return List.copyOf(found);
   }
 
   private static List<String> breaks(ExportedType old, ExportedType now) {
@@ -77,7 +77,7 @@ record ExportedApi(Map<String, ExportedPackage> packages) {
     if (old.consumerType && !now.consumerType) {
       found.add("is no longer a @ConsumerType");
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** A released plugin imports a package from the version it knows up to the next major one. */

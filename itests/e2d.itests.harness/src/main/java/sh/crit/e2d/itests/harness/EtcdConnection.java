@@ -193,7 +193,7 @@ public final class EtcdConnection implements AutoCloseable {
   }
 
   private synchronized void renew(ManagedChannel failed) {
-    if (channel == failed) {
+    if (channel.equals(failed)) {
       failed.shutdown();
       channel = open();
     }

@@ -26,7 +26,7 @@ public final class Repeater implements AutoCloseable {
             throw e;
           }
         };
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             guarded, delay.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }

@@ -432,6 +432,7 @@ final class Invariants implements EtcdListener {
    *
    * @param number which of the invariants it belongs to
    */
+  @SuppressWarnings("AnnotateFormatMethod") // The simulator does not depend on the annotations.
   void require(int number, boolean holds, String format, Object... values) {
     checks++;
     if (!holds) {

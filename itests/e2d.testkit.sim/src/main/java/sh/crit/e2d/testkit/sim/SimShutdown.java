@@ -15,7 +15,7 @@ record SimShutdown(EtcdHost host, Engine engine, EngineParts parts) {
   void begin(boolean departs, Runnable then) {
     CompletableFuture<Boolean> left =
         departs ? engine.depart() : CompletableFuture.completedFuture(false);
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         left.thenCompose(goes -> engine.quiesce().thenApply(done -> goes))
             .thenAccept(
                 goes -> parts.scheduler().call("shutdown", () -> stop(goes), result -> then.run()));

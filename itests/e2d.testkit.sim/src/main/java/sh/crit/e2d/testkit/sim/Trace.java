@@ -14,6 +14,7 @@ public final class Trace {
   private final Deque<Line> lines = new ArrayDeque<>();
 
   /** Adds an event; its values must not change afterwards. */
+  @SuppressWarnings("AnnotateFormatMethod") // The simulator does not depend on the annotations.
   public void add(long nanos, String format, Object... values) {
     if (lines.size() == KEPT) {
       lines.removeFirst();

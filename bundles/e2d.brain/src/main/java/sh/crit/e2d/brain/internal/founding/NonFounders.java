@@ -75,7 +75,7 @@ public final class NonFounders {
                   + " cluster: stop those that are not needed, and remove them from discovery"));
     }
     aside.forEach(p -> missing.add(WaitingState.OTHER_NODE.of(p.name() + describe(context, p))));
-    return missing;
+    return List.copyOf(missing);
   }
 
   /** The number of nodes that take no part and come before the last founder. */

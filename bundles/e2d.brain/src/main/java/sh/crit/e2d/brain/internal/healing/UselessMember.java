@@ -1,5 +1,6 @@
 package sh.crit.e2d.brain.internal.healing;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ public final class UselessMember {
         since.put(node.id(), before.getOrDefault(node.id(), context.nowNanos()));
       }
     }
-    return since;
+    return Collections.unmodifiableMap(since);
   }
 
   static Optional<Healing.Treatment> treat(RuleContext context, ClusterReading cluster) {

@@ -193,7 +193,7 @@ public final class Successors {
                         + limit
                         + ": "
                         + store.problem())));
-    return waits;
+    return List.copyOf(waits);
   }
 
   private static Optional<Awaited> ofAddresses(RuleContext context, List<HostPort> unheard) {

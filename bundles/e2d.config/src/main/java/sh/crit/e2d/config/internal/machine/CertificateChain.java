@@ -133,6 +133,6 @@ record CertificateChain(List<X509Certificate> certificates) {
         lacking.add("client");
       }
     }
-    return lacking;
+    return List.copyOf(lacking);
   }
 }

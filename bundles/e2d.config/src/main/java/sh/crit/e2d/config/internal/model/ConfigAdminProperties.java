@@ -176,21 +176,17 @@ public final class ConfigAdminProperties {
 
   /** Converts a value to a type that Config Admin can store. */
   public static Object property(Object value) {
-    if (value instanceof Optional<?> maybe) {
-      return maybe.map(ConfigAdminProperties::property).orElse("");
-    } else if (value instanceof Duration duration) {
-      return duration.toMillis();
-    } else if (value instanceof BackupInterval interval) {
-      return property(interval.period());
-    } else if (value instanceof Enum<?> word) {
-      return word.name().toLowerCase(Locale.ROOT);
-    } else if (value instanceof List<?> list) {
-      return list.stream().map(Object::toString).toArray(String[]::new);
-    } else if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .map(each -> each.getKey() + "=" + each.getValue())
-          .toArray(String[]::new);
-    }
-    return value instanceof Number || value instanceof Boolean ? value : value.toString();
+    return switch (value) {
+      case Optional<?> maybe -> maybe.map(ConfigAdminProperties::property).orElse("");
+      case Duration duration -> duration.toMillis();
+      case BackupInterval interval -> property(interval.period());
+      case Enum<?> word -> word.name().toLowerCase(Locale.ROOT);
+      case List<?> list -> list.stream().map(Object::toString).toArray(String[]::new);
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .map(each -> each.getKey() + "=" + each.getValue())
+              .toArray(String[]::new);
+      default -> value instanceof Number || value instanceof Boolean ? value : value.toString();
+    };
   }
 }

@@ -89,7 +89,7 @@ public final class Problems {
             ErrorCode.BAD_CONFIGURATION,
             new ValueOrigin(errors.get(0).origin().source(), 0, ""),
             HumanText.count(untold, "more error") + "; correct the first ones to see them"));
-    return all;
+    return List.copyOf(all);
   }
 
   public List<ConfigurationProblem> warnings() {

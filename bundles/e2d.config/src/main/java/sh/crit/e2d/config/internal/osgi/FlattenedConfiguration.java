@@ -108,23 +108,26 @@ final class FlattenedConfiguration {
   }
 
   private void write(String path, Object value) {
-    if (value instanceof Record one) {
-      for (RecordComponent each : one.getClass().getRecordComponents()) {
-        write(path + "/" + each.getName(), component(each, one));
+    switch (value) {
+      case Record one -> {
+        for (RecordComponent each : one.getClass().getRecordComponents()) {
+          write(path + "/" + each.getName(), component(each, one));
+        }
       }
-    } else if (value instanceof Optional<?> maybe) {
-      write(path, maybe.isPresent() ? List.of(maybe.get()) : List.of());
-    } else if (value instanceof Map<?, ?> map) {
-      List<Object> both = new ArrayList<>();
-      map.forEach((key, named) -> Collections.addAll(both, key, named));
-      write(path, both);
-    } else if (value instanceof List<?> list) {
-      texts.put(stored(path), Integer.toString(list.size()));
-      for (int i = 0; i < list.size(); i++) {
-        write(path + "/" + i, list.get(i));
+      case Optional<?> maybe -> write(path, maybe.isPresent() ? List.of(maybe.get()) : List.of());
+      case Map<?, ?> map -> {
+        List<Object> both = new ArrayList<>();
+        map.forEach((key, named) -> Collections.addAll(both, key, named));
+        write(path, both);
       }
-    } else {
-      texts.put(stored(path), value instanceof Enum<?> word ? word.name() : value.toString());
+      case List<?> list -> {
+        texts.put(stored(path), Integer.toString(list.size()));
+        for (int i = 0; i < list.size(); i++) {
+          write(path + "/" + i, list.get(i));
+        }
+      }
+      default ->
+          texts.put(stored(path), value instanceof Enum<?> word ? word.name() : value.toString());
     }
   }
 

@@ -341,7 +341,7 @@ public final class Engine implements AutoCloseable {
     scheduler.execute(() -> {
       stopping = true;
       round();
-      CompletableFuture<Void> unused = slot.whenFree().thenRun(() -> done.complete(null));
+      CompletableFuture<Void> _ = slot.whenFree().thenRun(() -> done.complete(null));
     });
     return done;
   }

@@ -99,7 +99,7 @@ public final class CorruptionAlarm {
         return List.of();
       }
     }
-    return voters;
+    return List.copyOf(voters);
   }
 
   private void compare(CurrentCluster cluster, List<Member> voters) throws E2dException {

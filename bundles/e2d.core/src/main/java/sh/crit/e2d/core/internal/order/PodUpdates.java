@@ -141,17 +141,18 @@ public final class PodUpdates {
 
   private void move(Rollout plan) throws E2dException {
     Rollout.Move move = plan.next().orElse(null);
-    if (move instanceof Rollout.Defer defer) {
-      waitFor(WaitingState.PODS.of(defer.line()));
-    } else if (move instanceof Rollout.Retire retire) {
-      Member member = retire.member();
-      locked(plan, Rollout.podOf(member), "remove ", lease -> retire(plan, member, lease));
-    } else if (move instanceof Rollout.Replace replace) {
-      Pod pod = replace.pod();
-      locked(
-          plan, pod.name(), "update pod ", lease -> turn.during(() -> replace(plan, pod, lease)));
-    } else {
-      waiting = List.of();
+    switch (move) {
+      case Rollout.Defer defer -> waitFor(WaitingState.PODS.of(defer.line()));
+      case Rollout.Retire retire -> {
+        Member member = retire.member();
+        locked(plan, Rollout.podOf(member), "remove ", lease -> retire(plan, member, lease));
+      }
+      case Rollout.Replace replace -> {
+        Pod pod = replace.pod();
+        locked(
+            plan, pod.name(), "update pod ", lease -> turn.during(() -> replace(plan, pod, lease)));
+      }
+      case null, default -> waiting = List.of();
     }
   }
 

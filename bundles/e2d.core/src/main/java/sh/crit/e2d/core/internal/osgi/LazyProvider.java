@@ -2,7 +2,6 @@ package sh.crit.e2d.core.internal.osgi;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.osgi.framework.BundleContext;
@@ -107,7 +106,7 @@ final class LazyProvider implements DiscoveryProvider {
 
   @Override
   public int hashCode() {
-    return Objects.hash(reference);
+    return reference.hashCode();
   }
 
   /** The value of {@code discovery.type} that a provider serves. */

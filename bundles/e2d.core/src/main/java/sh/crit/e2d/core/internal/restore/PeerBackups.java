@@ -129,7 +129,7 @@ final class PeerBackups {
       int round =
           (TermsDecider.keepsEverything(node, backup) ? 2 : 0)
               + (announced(node, backup).isEmpty() ? 1 : 0);
-      rounds.computeIfAbsent(round, unused -> new ArrayList<>()).add(node);
+      rounds.computeIfAbsent(round, _ -> new ArrayList<>()).add(node);
     }
     List<String> refusals = new ArrayList<>();
     List<String> silent = new ArrayList<>();

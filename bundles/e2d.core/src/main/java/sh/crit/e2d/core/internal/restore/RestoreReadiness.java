@@ -123,7 +123,7 @@ public final class RestoreReadiness implements AutoCloseable {
         questions.answer(
             NEWEST,
             Asker.ANYBODY,
-            unused -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
+            _ -> checked("", () -> newest.get().map(o -> o.id() + " " + o.time()).orElse("")));
   }
 
   /** The ID of the newest backup of each node that reports a later state than this one. */

@@ -51,8 +51,7 @@ class RequestedRestartTest {
   @Test
   void theOtherNodesWaitForIt() {
     Engine engine = healthyMember();
-    CompletableFuture<Void> unused =
-        engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
+    var _ = engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
     engine.wake();
     bench.scheduler.run();
 
@@ -74,8 +73,7 @@ class RequestedRestartTest {
     bench.scheduler.pass(Duration.ofSeconds(20));
     List<String> meanwhile = new ArrayList<>();
 
-    CompletableFuture<Void> unused =
-        engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
+    var _ = engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
     engine.wake();
     bench.scheduler.execute(() -> meanwhile.addAll(service.status().warnings()));
     bench.scheduler.run();

@@ -94,7 +94,7 @@ class DefragOrderTest {
   @Test
   void twoVotersKeepRunningAndTheLeaderHandsOver() throws Exception {
     members(voter(1), voter(2));
-    OrderService unused = bench.orders();
+    var _ = bench.orders();
     String why = bench.questions.responders.get("defrag").answer("check");
     bench.questions.answers.put("n2 defrag check", why);
 
@@ -219,7 +219,7 @@ class DefragOrderTest {
   @Test
   void onPlainGossipOnlyTheLockForThisMemberIsAnOrder() throws Exception {
     bench.securedGossip = false;
-    OrderService unused = bench.orders();
+    var _ = bench.orders();
     Responder node = bench.questions.responders.get("defrag");
 
     assertThrows(E2dException.class, () -> node.answer("run"));
@@ -240,7 +240,7 @@ class DefragOrderTest {
     assertRefused("", "n3 is restarting its etcd");
 
     bench.questions.answers.put("n3 restarting ", "false");
-    String unused = bench.questions.responders.get("defrag").answer("run");
+    var _ = bench.questions.responders.get("defrag").answer("run");
     assertEquals(List.of(1L), bench.etcds.defragmented);
   }
 

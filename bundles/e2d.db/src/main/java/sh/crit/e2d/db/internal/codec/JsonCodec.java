@@ -67,34 +67,31 @@ public final class JsonCodec implements DocumentCodec {
   }
 
   private static void write(JsonGenerator out, Object value) throws IOException {
-    if (value == null) {
-      out.writeNull();
-    } else if (value instanceof String text) {
-      out.writeString(text);
-    } else if (value instanceof Long number) {
-      out.writeNumber(number);
-    } else if (value instanceof Boolean truth) {
-      out.writeBoolean(truth);
-    } else if (value instanceof Double number) {
-      out.writeNumber(number);
-    } else if (value instanceof BigInteger number) {
-      out.writeNumber(number);
-    } else if (value instanceof Map<?, ?> map) {
-      out.writeStartObject();
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        out.writeFieldName((String) entry.getKey());
-        write(out, entry.getValue());
+    switch (value) {
+      case String text -> out.writeString(text);
+      case Long number -> out.writeNumber(number);
+      case Boolean truth -> out.writeBoolean(truth);
+      case Double number -> out.writeNumber(number);
+      case BigInteger number -> out.writeNumber(number);
+      case Map<?, ?> map -> {
+        out.writeStartObject();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          out.writeFieldName((String) entry.getKey());
+          write(out, entry.getValue());
+        }
+        out.writeEndObject();
       }
-      out.writeEndObject();
-    } else if (value instanceof List<?> list) {
-      out.writeStartArray();
-      for (Object element : list) {
-        write(out, element);
+      case List<?> list -> {
+        out.writeStartArray();
+        for (Object element : list) {
+          write(out, element);
+        }
+        out.writeEndArray();
       }
-      out.writeEndArray();
-    } else {
-      throw new IllegalArgumentException(
-          "a document cannot contain a " + value.getClass().getName());
+      case null -> out.writeNull();
+      default ->
+          throw new IllegalArgumentException(
+              "a document cannot contain a " + value.getClass().getName());
     }
   }
 

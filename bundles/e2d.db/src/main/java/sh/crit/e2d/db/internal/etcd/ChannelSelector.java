@@ -104,7 +104,7 @@ final class ChannelSelector implements AutoCloseable {
   /** Closes a channel. */
   synchronized void drop(MemberUrl url) {
     ManagedChannel channel = open.remove(url);
-    used = used.stream().filter(each -> each != channel).toList();
+    used = used.stream().filter(each -> !each.equals(channel)).toList();
     channel.shutdown();
   }
 

@@ -98,7 +98,7 @@ public final class Etcd implements AutoCloseable {
   /** Sends the next call to another member, after a failure on {@link #channel}. */
   public void leave(ManagedChannel failed) {
     int at = current.get();
-    if (channels.get(at) == failed) {
+    if (channels.get(at).equals(failed)) {
       current.compareAndSet(at, at + 1);
     }
     // There are few members, and they are near, so gRPC's pause after a refused connection is too

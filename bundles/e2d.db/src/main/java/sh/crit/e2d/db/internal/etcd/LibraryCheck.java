@@ -155,7 +155,7 @@ public final class LibraryCheck {
 
   private static Optional<Throwable> failureOf(Supplier<?> use) {
     try {
-      Object unused = use.get();
+      var _ = use.get();
       return Optional.empty();
     } catch (LinkageError | UnsupportedOperationException e) {
       LOGGER.debug("a library probe failed", e);

@@ -245,7 +245,7 @@ final class Scalars {
       String name, Class<V> type, Function<String, V> parse, Function<V, ByteString> order) {
     Function<V, Object> writer =
         value -> {
-          var unused = order.apply(value);
+          var _ = order.apply(value);
           return value.toString();
         };
     add(scalar(name, type, writer, stored -> parse.apply((String) stored), order));

@@ -82,7 +82,7 @@ final class Planner {
     }
     List<BoundFilter> terms = new ArrayList<>();
     and.of().forEach(one -> terms.addAll(terms(one)));
-    return terms;
+    return List.copyOf(terms);
   }
 
   private Candidate candidate(Optional<IndexModel> index, List<BoundFilter> terms) {

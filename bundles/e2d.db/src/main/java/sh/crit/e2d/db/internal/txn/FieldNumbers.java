@@ -61,6 +61,7 @@ final class FieldNumbers {
     return type == int.class || type == Integer.class;
   }
 
+  @SuppressWarnings("ReferenceEquality") // An unchanged row is returned as it is.
   private Object numbered(OpenTable table, Object row, FieldModel field, long number) {
     Object before = field.get(row);
     Object value = isInt(field) ? (Object) (int) number : (Object) number;

@@ -1,6 +1,7 @@
 package sh.crit.e2d.db.internal.txn;
 
 import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingInt;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
@@ -63,7 +64,7 @@ public record KeyRange(ByteString from, ByteString to) {
     Set<Integer> cuts = new HashSet<>();
     IntStream.range(1, apart.size())
         .boxed()
-        .sorted(comparing(at -> common(apart.get(at - 1).from, apart.get(at).from)))
+        .sorted(comparingInt(at -> common(apart.get(at - 1).from, apart.get(at).from)))
         .limit(most - 1L)
         .forEach(cuts::add);
     List<KeyRange> joined = new ArrayList<>();

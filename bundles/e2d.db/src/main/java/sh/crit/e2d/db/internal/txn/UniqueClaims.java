@@ -189,7 +189,7 @@ final class UniqueClaims {
     BuildRestart.forDuplicates(
             attempt, table, indexes, Collections.min(overflow.values(), KeyBytes.ORDER))
         .ifPresent(description -> puts.put(table.description(), description));
-    return puts;
+    return Collections.unmodifiableMap(puts);
   }
 
   /** Returns the entries that belong to no row. */

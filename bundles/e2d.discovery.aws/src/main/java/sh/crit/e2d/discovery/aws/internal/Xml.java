@@ -108,16 +108,20 @@ final class Xml {
       List<Xml> children = new ArrayList<>();
       while (true) {
         int event = reader.next();
-        if (event == XMLStreamConstants.START_ELEMENT) {
-          if (KNOWN.contains(reader.getLocalName())) {
-            children.add(element(depth + 1));
-          } else {
-            skip();
+        switch (event) {
+          case XMLStreamConstants.START_ELEMENT -> {
+            if (KNOWN.contains(reader.getLocalName())) {
+              children.add(element(depth + 1));
+            } else {
+              skip();
+            }
           }
-        } else if (event == XMLStreamConstants.END_ELEMENT) {
-          return new Xml(name, text.toString().strip(), List.copyOf(children));
-        } else if (event == XMLStreamConstants.CHARACTERS || event == XMLStreamConstants.CDATA) {
-          text.append(reader.getText());
+          case XMLStreamConstants.END_ELEMENT -> {
+            return new Xml(name, text.toString().strip(), List.copyOf(children));
+          }
+          case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA ->
+              text.append(reader.getText());
+          default -> {}
         }
       }
     }

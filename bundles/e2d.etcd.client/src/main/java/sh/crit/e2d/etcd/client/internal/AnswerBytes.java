@@ -81,7 +81,7 @@ final class AnswerBytes extends InputStream {
       current = next.bytes();
       consumed += next.window();
       if (consumed >= NettyTransport.WINDOW / 4 && socket.isOpen()) {
-        ChannelFuture unused =
+        var _ =
             socket.writeAndFlush(new DefaultHttp2WindowUpdateFrame(consumed).stream(frames.stream));
         consumed = 0;
       }
@@ -132,8 +132,7 @@ final class AnswerBytes extends InputStream {
       // A failure to send ends the connection, which the reader is told.
       ChannelFuture unusedHead =
           context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
-      ChannelFuture unused =
-          context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));
+      var _ = context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));
     }
 
     @Override

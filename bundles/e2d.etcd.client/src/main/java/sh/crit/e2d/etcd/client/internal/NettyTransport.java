@@ -174,7 +174,7 @@ final class NettyTransport {
       EventLoop loop = socket.eventLoop();
       Promise<Void> turned = loop.newPromise();
       loop.execute(() -> {
-        var unused = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
+        var _ = loop.schedule(() -> turned.trySuccess(null), 0, TimeUnit.SECONDS);
       });
       turned.awaitUninterruptibly(RESET_SECONDS, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {

@@ -49,7 +49,7 @@ final class ReadPacer extends ChannelInboundHandlerAdapter {
     boolean busy = now - since < frames * BUSY_NANOS;
     if (busy && bytes < MAX_BYTES && bytes / frames < SMALL_BYTES) {
       ChannelConfig config = context.channel().config().setAutoRead(false);
-      Future<?> unused =
+      Future<?> _ =
           context
               .executor()
               .schedule(() -> config.setAutoRead(true), PAUSE_MILLIS, TimeUnit.MILLISECONDS);

@@ -136,7 +136,7 @@ final class RootUser implements WarningSource {
 
   private static boolean creates(Supplier<?> call) {
     try {
-      var unused = call.get();
+      var _ = call.get();
       return true;
     } catch (StatusRuntimeException e) {
       if (says(e, EXISTS)) {

@@ -323,8 +323,7 @@ class ChannelPoolTest {
         Deadline.after(TIME),
         ErrorCode.UNREACHABLE,
         to -> {
-          var unused =
-              to.await(jetcd -> jetcd.getMaintenanceClient().statusMember(MemberClient.TARGET));
+          var _ = to.await(jetcd -> jetcd.getMaintenanceClient().statusMember(MemberClient.TARGET));
           return to;
         });
   }

@@ -8,7 +8,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -113,7 +112,7 @@ final class ScriptedMember implements AutoCloseable {
     /** Later frames of a call that it refused are ignored. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
   }
 
@@ -121,7 +120,7 @@ final class ScriptedMember implements AutoCloseable {
   record Answer(ChannelHandlerContext context, Http2FrameStream stream) {
     /** A failure to send shows on the other side. */
     private void send(Object frame) {
-      ChannelFuture unused = context.writeAndFlush(frame);
+      var _ = context.writeAndFlush(frame);
     }
 
     Answer head() {
@@ -167,7 +166,7 @@ final class ScriptedMember implements AutoCloseable {
     }
 
     void speakHttp1() {
-      ChannelFuture unused =
+      var _ =
           context
               .pipeline()
               .firstContext()
@@ -191,13 +190,13 @@ final class ScriptedMember implements AutoCloseable {
 
     /** Answers pings, but sends no data. */
     void pingForEver() {
-      Future<?> unused =
+      Future<?> _ =
           context.executor().scheduleAtFixedRate(this::ping, 0, PING_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Sends something other than HTTP/2. */
     void hangUp() {
-      ChannelFuture unused = context.pipeline().firstContext().close();
+      var _ = context.pipeline().firstContext().close();
     }
 
     /** Resets the connection, as a machine does that no longer knows it. */

@@ -48,7 +48,7 @@ final class SnapshotMembers {
           member(node.getKey(), node.getValue()).ifPresent(members::add);
         }
       }
-      return members;
+      return List.copyOf(members);
     } catch (MalformedJsonException
         | EOFException
         | JsonParseException

@@ -51,7 +51,7 @@ final class Watchdog {
   }
 
   private void watch() {
-    CompletableFuture<Void> unused =
+    CompletableFuture<Void> _ =
         process
             .onExit()
             .completeOnTimeout(process, patience.toNanos(), TimeUnit.NANOSECONDS)

@@ -35,7 +35,7 @@ final class ChildProcess {
     this.memberName = memberName;
     this.child = handle.parent().equals(Optional.of(ProcessHandle.current()));
     if (child && own.isEmpty()) {
-      var unused = handle.onExit().thenRun(reaped::countDown);
+      var _ = handle.onExit().thenRun(reaped::countDown);
     }
   }
 

@@ -36,7 +36,7 @@ class V2KeysTest {
       assumeFalse(locator.locate().version().atLeast(3, 6), "this etcd has no v2 API");
       node.flags = new ArrayList<>(node.flags);
       node.flags.addAll(List.of("--enable-v2=true", "--snapshot-count=" + snapshotCount));
-      var unused = node.serving();
+      var _ = node.serving();
 
       assertFinds("", node, "PUT", "_hidden?value=1");
       assertFinds("/old", node, "PUT", "old/key?value=1");

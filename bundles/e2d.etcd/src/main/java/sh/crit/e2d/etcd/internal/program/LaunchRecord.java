@@ -201,10 +201,10 @@ public record LaunchRecord(
       for (X509Certificate authority : PemFile.read(Path.of(file)).certificates()) {
         digests.add(Sha256.of(authority.getEncoded()));
       }
-      return digests;
+      return List.copyOf(digests);
     } catch (GeneralSecurityException e) {
       // Whoever uses the file reports what is wrong with it.
-      return digests.subList(0, 1);
+      return List.copyOf(digests.subList(0, 1));
     }
   }
 }

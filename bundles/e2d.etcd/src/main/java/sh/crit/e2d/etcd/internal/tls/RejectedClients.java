@@ -94,7 +94,7 @@ public final class RejectedClients implements WarningSource {
   }
 
   private synchronized void add(RejectionReason reason, String client, boolean mayBeMember) {
-    Deque<Rejection> rejections = recent.computeIfAbsent(reason, unused -> new ArrayDeque<>());
+    Deque<Rejection> rejections = recent.computeIfAbsent(reason, _ -> new ArrayDeque<>());
     rejections.removeIf(earlier -> earlier.client().equals(client));
     rejections.addFirst(new Rejection(client, mayBeMember, clock.getAsLong()));
     if (rejections.size() > MAX_NAMED + 1) {

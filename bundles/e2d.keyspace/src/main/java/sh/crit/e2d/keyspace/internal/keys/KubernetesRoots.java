@@ -26,7 +26,7 @@ public record KubernetesRoots(List<String> found) {
     found =
         found.stream()
             .distinct()
-            .sorted(Comparator.comparing(String::length).reversed().thenComparing(root -> root))
+            .sorted(Comparator.comparingInt(String::length).reversed().thenComparing(root -> root))
             .toList();
   }
 

@@ -225,7 +225,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
       drop(plans.keySet().iterator().next());
     }
     plans.put(request, plan);
-    var unused = timer.schedule(() -> expire(request), KEPT.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(() -> expire(request), KEPT.toNanos(), TimeUnit.NANOSECONDS);
     return plan;
   }
 

@@ -79,7 +79,7 @@ class ObjectMetaTest {
       for (int at = 0; at < value.length() - 1; at++) {
         assertEquals(Optional.empty(), read(value.substring(0, at)));
         for (char b : "\0\033\133\177\233\273\377\\".toCharArray()) {
-          var unused = read(value.substring(0, at) + b + value.substring(at + 1));
+          var _ = read(value.substring(0, at) + b + value.substring(at + 1));
         }
       }
     }

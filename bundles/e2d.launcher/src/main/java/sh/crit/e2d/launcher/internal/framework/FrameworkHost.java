@@ -196,7 +196,7 @@ public final class FrameworkHost {
   /** A resolver's message has many lines; the first one names what is missing. */
   private static String firstLine(BundleException e) {
     Throwable cause = e;
-    while (cause.getCause() != null && cause.getCause() != cause) {
+    while (cause.getCause() != null) {
       cause = cause.getCause();
     }
     String message = String.valueOf(cause.getMessage());

@@ -67,7 +67,7 @@ public record NamedPeers(ApplianceLayout layout, String version, Configuration c
               .asSubclass(DiscoveryProvider.class)
               .getConstructor()
               .newInstance();
-      try (AutoCloseable unused = provider instanceof AutoCloseable threads ? threads : null) {
+      try (var _ = provider instanceof AutoCloseable threads ? threads : null) {
         return provider.discover(query).peers();
       }
     } catch (Exception | LinkageError e) {

@@ -208,7 +208,7 @@ final class Wiring {
   /** The innermost message: those of the resolver have many lines. */
   static String cause(Throwable thrown) {
     Throwable cause = thrown;
-    while (cause.getCause() != null && cause.getCause() != cause) {
+    while (cause.getCause() != null) {
       cause = cause.getCause();
     }
     String first = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");

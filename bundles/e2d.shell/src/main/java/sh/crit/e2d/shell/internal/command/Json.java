@@ -33,30 +33,26 @@ public final class Json {
   }
 
   private static JsonElement tree(Object value) {
-    if (value == null) {
-      return JsonNull.INSTANCE;
-    } else if (value instanceof Optional<?> optional) {
-      return optional.map(Json::tree).orElse(JsonNull.INSTANCE);
-    } else if (value instanceof Collection<?> items) {
-      JsonArray array = new JsonArray();
-      items.forEach(item -> array.add(tree(item)));
-      return array;
-    } else if (value instanceof Enum<?> constant) {
-      return new JsonPrimitive(constant.name().toLowerCase(Locale.ROOT));
-    } else if (value instanceof Number number) {
-      return new JsonPrimitive(number);
-    } else if (value instanceof Boolean truth) {
-      return new JsonPrimitive(truth);
-    } else if (value instanceof Map<?, ?> map) {
-      JsonObject object = new JsonObject();
-      map.forEach((key, item) -> object.add(String.valueOf(key), tree(item)));
-      return object;
-    } else if (value instanceof BackupView backup) {
-      return backup(backup);
-    } else if (value instanceof Record fields) {
-      return object(fields);
-    }
-    return new JsonPrimitive(value.toString());
+    return switch (value) {
+      case Optional<?> optional -> optional.map(Json::tree).orElse(JsonNull.INSTANCE);
+      case Collection<?> items -> {
+        JsonArray array = new JsonArray();
+        items.forEach(item -> array.add(tree(item)));
+        yield array;
+      }
+      case Enum<?> constant -> new JsonPrimitive(constant.name().toLowerCase(Locale.ROOT));
+      case Number number -> new JsonPrimitive(number);
+      case Boolean truth -> new JsonPrimitive(truth);
+      case Map<?, ?> map -> {
+        JsonObject object = new JsonObject();
+        map.forEach((key, item) -> object.add(String.valueOf(key), tree(item)));
+        yield object;
+      }
+      case BackupView backup -> backup(backup);
+      case Record fields -> object(fields);
+      case null -> JsonNull.INSTANCE;
+      default -> new JsonPrimitive(value.toString());
+    };
   }
 
   /** In JSON, {@code verified} is a boolean, and the times have their own fields. */

@@ -102,13 +102,14 @@ final class Connection implements AutoCloseable {
 
   private void receive(DataInputStream in, Conversation conversation) throws IOException {
     Frame frame = Frame.read(in, LARGEST_FRAME);
-    if (frame.kind() == Frame.INPUT) {
-      conversation.keyboard(frame.content());
-    } else if (frame.kind() == Frame.EDIT) {
-      frames.editor().answered(frame.words());
-    } else if (frame.kind() == Frame.WINDOW) {
-      ByteBuffer size = frame.numbers(2);
-      conversation.resize(size.getInt(), size.getInt());
+    switch (frame.kind()) {
+      case Frame.INPUT -> conversation.keyboard(frame.content());
+      case Frame.EDIT -> frames.editor().answered(frame.words());
+      case Frame.WINDOW -> {
+        ByteBuffer size = frame.numbers(2);
+        conversation.resize(size.getInt(), size.getInt());
+      }
+      default -> {}
     }
   }
 

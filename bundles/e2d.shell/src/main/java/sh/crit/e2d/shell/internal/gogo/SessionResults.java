@@ -82,6 +82,7 @@ public final class SessionResults {
    * The result for the value that a command has just given, or for one of its records or a list
    * that a script has built from some. Empty for values of other commands.
    */
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the very object.
   public Optional<CommandResult<?>> find(Object value) {
     Given given = last;
     if (given != null && value != null && given.value() == value) {
@@ -91,6 +92,7 @@ public final class SessionResults {
   }
 
   /** Whether the value is the JSON of the last result, which needs no more formatting. */
+  @SuppressWarnings("ReferenceEquality") // The shell passes on the very object.
   boolean isJson(Object value) {
     Given given = last;
     return given != null

@@ -41,16 +41,14 @@ public final class ViewConverter implements Converter {
 
   /** Gogo would list the getters of these values, such as the declaring class of a constant. */
   private static CharSequence part(Object value, int level, CommandSession session) {
-    if (value instanceof Enum<?> constant) {
-      return constant.name().toLowerCase(Locale.ROOT);
-    } else if (value instanceof Optional<?> optional) {
-      return optional.map(content -> session.format(content, level)).orElse("");
-    } else if (value instanceof Temporal || value instanceof TemporalAmount) {
-      return value.toString();
-    } else if (value instanceof Record view) {
-      return fields(view, level, session);
-    }
-    return null;
+    return switch (value) {
+      case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT);
+      case Optional<?> optional ->
+          optional.map(content -> session.format(content, level)).orElse("");
+      case Temporal _, TemporalAmount _ -> value.toString();
+      case Record view -> fields(view, level, session);
+      case null, default -> null;
+    };
   }
 
   /** A line for each field, or one line for all where the record is part of something else. */

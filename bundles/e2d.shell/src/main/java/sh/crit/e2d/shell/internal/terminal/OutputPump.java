@@ -97,6 +97,7 @@ final class OutputPump extends OutputStream {
    * Keeps emptying the queue after a failure, so that no command waits for a client that has
    * disconnected.
    */
+  @SuppressWarnings("ReferenceEquality") // END is a marker.
   private void pump() {
     try {
       for (byte[] bytes = queue.take(); bytes != END; bytes = queue.take()) {

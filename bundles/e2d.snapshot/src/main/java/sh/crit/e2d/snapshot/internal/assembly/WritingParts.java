@@ -206,7 +206,7 @@ final class WritingParts {
       recording.ifPresent(RecordingLoop::start);
       check.ifPresent(RecordingCheck::start);
       if (recorder.isPresent() && !settings.keepChanges().isZero()) {
-        var unused = schedule.apply(merging(recorder.get()).job());
+        var _ = schedule.apply(merging(recorder.get()).job());
       }
     }
   }

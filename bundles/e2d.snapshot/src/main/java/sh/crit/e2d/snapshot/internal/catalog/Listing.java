@@ -37,14 +37,15 @@ public record Listing(
       Comparator.comparing((Entry e) -> !e.origin().timeline().diverged())
           .thenComparing(e -> !e.isContradicted())
           .thenComparing(e -> e.problem().isEmpty())
-          .thenComparing(e -> e.origin().timeline().number())
-          .thenComparing(e -> e.origin().revision())
+          .thenComparingLong(e -> e.origin().timeline().number())
+          .thenComparingLong(e -> e.origin().revision())
           // A change of users has no revision, and the clocks of the nodes may differ.
-          .thenComparing(e -> e.origin().index())
+          .thenComparingLong(e -> e.origin().index())
           .thenComparing(Entry::time);
 
   private static final Comparator<Entry> BY_TIMELINE =
-      Comparator.comparing((Entry e) -> e.origin().timeline().number()).thenComparing(BY_PROGRESS);
+      Comparator.comparingLong((Entry e) -> e.origin().timeline().number())
+          .thenComparing(BY_PROGRESS);
 
   public Listing {
     entries = List.copyOf(entries);

@@ -38,7 +38,7 @@ public record ChangeRetention(Duration period, Points points) {
             e -> e.time().isAfter(begin) || anchors.stream().anyMatch(anchor -> follows(e, anchor)))
         .filter(e -> coversTime(e, listing, folders))
         .forEach(e -> needed.add(e.id()));
-    return needed;
+    return Set.copyOf(needed);
   }
 
   /**

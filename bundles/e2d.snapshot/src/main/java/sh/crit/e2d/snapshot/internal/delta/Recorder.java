@@ -360,32 +360,32 @@ public final class Recorder {
       choice.abandon(base); // a later backup has the changes that cannot be recorded
     }
     endSession();
-    switch (e.code()) {
+    return switch (e.code()) {
       case COMPACTED, SNAPSHOT_DAMAGED, SNAPSHOT_UNSUPPORTED -> {
         choice.abandon(base);
         if (superseded) {
-          return turn(true);
+          yield turn(true);
         }
         requests.giveUp(base, e.getMessage());
-        return shortly();
+        yield shortly();
       }
       case PRECONDITION_FAILED -> {
         LOG.info("another node has recorded the changes after {} meanwhile", base);
-        return Duration.ZERO;
+        yield Duration.ZERO;
       }
       default -> {
         if (Failures.isOfEtcd(e) && (!etcdFailed || Thread.currentThread().isInterrupted())) {
           etcdFailed = true; // it may only be restarting; the next turn tells
-          return RETRY;
+          yield RETRY;
         }
         if (!e.getMessage().equals(lastProblem)) {
           LOG.warn("changes are currently not recorded: {}", e.getMessage());
         }
         lastProblem = e.getMessage();
         listener.accept("", e.getMessage());
-        return RETRY;
+        yield RETRY;
       }
-    }
+    };
   }
 
   /** Notes a failure, and returns whether nothing was stored since the last one. */

@@ -129,7 +129,7 @@ public record MajorityCheck(
    */
   void recordLater(Entry backup, CompletableFuture<Set<Long>> result) {
     long memberId = backup.agreement().member();
-    var unused =
+    var _ =
         result.thenAccept(agreed -> {
           if (agreed.contains(memberId)) {
             background.accept(

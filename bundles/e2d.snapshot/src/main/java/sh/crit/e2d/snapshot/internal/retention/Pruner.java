@@ -110,7 +110,7 @@ public final class Pruner {
             catalog, scope.all().entries().stream().filter(e -> !deleted.contains(e)).toList());
       }
     }
-    return deleted;
+    return List.copyOf(deleted);
   }
 
   private static void deleteOrphans(Catalog catalog, Listing listing, Instant now)

@@ -1,5 +1,6 @@
 package sh.crit.e2d.snapshot.internal.delta;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -73,7 +74,7 @@ class RecorderTest {
     bench.catchUp(recorder);
     recorder.end();
     for (Path file : bench.chunkFiles()) {
-      assertEquals("E2DSNAP\n", new String(Files.readAllBytes(file), 0, 8, "ISO-8859-1"));
+      assertEquals("E2DSNAP\n", new String(Files.readAllBytes(file), 0, 8, ISO_8859_1));
     }
     LiveEtcd.State now = bench.etcd.state();
     assertEquals(now, bench.fetched(base + "@" + now.revision()));

@@ -103,6 +103,7 @@ class SnapshotOSGiTest {
     return appliance(NodeStatus.RUNNING, "n1");
   }
 
+  @SuppressWarnings("ReferenceEquality") // This implements equals.
   private static Appliance appliance(NodeStatus state, String leader) {
     StatusView status =
         new StatusView(

@@ -36,7 +36,7 @@ class OutlookTest {
   }
 
   private BackupOutlook outlook(BackupNode of) {
-    BackupOutlook unused = of.service().outlook(Duration.ZERO, Duration.ZERO);
+    var _ = of.service().outlook(Duration.ZERO, Duration.ZERO);
     bench.timing.pass(Duration.ZERO);
     return of.service().outlook(Duration.ofDays(1), Duration.ZERO);
   }

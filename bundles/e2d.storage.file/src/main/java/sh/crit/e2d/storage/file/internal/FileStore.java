@@ -211,7 +211,7 @@ final class FileStore implements Store {
     List<StoredObject> objects = new ArrayList<>();
     collect(root, prefix, new HashSet<>(), objects);
     objects.sort(Comparator.comparing(StoredObject::name));
-    return objects;
+    return List.copyOf(objects);
   }
 
   /** Searches only directories with matching names, because others may not be ours. */

@@ -91,6 +91,7 @@ final class S3Connection {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Another thread may have replaced it.
   private synchronized void forget(AwsCredentialsProvider failed) {
     if (chain == failed) {
       chain = null;

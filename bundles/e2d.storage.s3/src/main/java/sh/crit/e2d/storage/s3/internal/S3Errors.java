@@ -224,7 +224,7 @@ final class S3Errors {
 
   static String why(SdkException e) {
     Throwable root = e;
-    while (root.getCause() != null && root.getCause() != root) {
+    while (root.getCause() != null) {
       if (root instanceof SSLException) {
         break;
       }

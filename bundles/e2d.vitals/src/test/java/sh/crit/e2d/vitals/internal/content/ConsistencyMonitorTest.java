@@ -388,7 +388,7 @@ class ConsistencyMonitorTest {
           }
         });
     while (!work.isDone()) {
-      var unused = b.compare();
+      var _ = b.compare();
       assertTrue(versions(b).size() <= 1);
     }
     work.get();

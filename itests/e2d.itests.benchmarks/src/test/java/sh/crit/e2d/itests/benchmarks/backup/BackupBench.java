@@ -177,7 +177,7 @@ final class BackupBench {
 
   /** Frees the files of the rounds before, as the script does before each run of etcd's tools. */
   private static void settle() throws IOException, InterruptedException {
-    int unused = new ProcessBuilder("sync").inheritIO().start().waitFor();
+    var _ = new ProcessBuilder("sync").inheritIO().start().waitFor();
   }
 
   /** Does what {@code snapshot unpack} does with a file that it has proven. */

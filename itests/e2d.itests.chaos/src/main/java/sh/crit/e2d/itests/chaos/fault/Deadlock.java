@@ -43,7 +43,7 @@ final class Deadlock {
         timed(MaintenanceGrpc.newBlockingStub(c), FOREVER)
             .snapshot(SnapshotRequest.getDefaultInstance())
             .next());
-    var unused =
+    var _ =
         job.call(c ->
             timed(MaintenanceGrpc.newFutureStub(c), FOREVER)
                 .defragment(DefragmentRequest.getDefaultInstance()));

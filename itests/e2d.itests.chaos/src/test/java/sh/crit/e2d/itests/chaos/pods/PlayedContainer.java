@@ -121,7 +121,7 @@ final class PlayedContainer {
     List<String> words =
         new ArrayList<>(spec.has("command") ? spec.words("command") : List.of("e2d"));
     words.addAll(spec.words("args"));
-    return words;
+    return List.copyOf(words);
   }
 
   private static ProcessBuilder builder(List<String> line) {

@@ -75,7 +75,7 @@ final class PlayedServices {
       }
     }
     dns.set(names);
-    var unused =
+    var _ =
         later.schedule(
             () -> {
               routes = next;

@@ -46,7 +46,7 @@ public final class Load implements AutoCloseable {
     this.deadline = deadline;
     for (int i = 0; i < WRITERS + READERS; i++) {
       Runnable client = i < WRITERS ? new Writer(i)::write : new Reader(i)::read;
-      var unused =
+      var _ =
           threads.scheduleWithFixedDelay(
               guarded(client), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
     }

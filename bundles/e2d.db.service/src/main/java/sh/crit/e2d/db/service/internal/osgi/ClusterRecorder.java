@@ -49,7 +49,7 @@ final class ClusterRecorder implements AutoCloseable {
   ClusterRecorder(E2dbConfig config, BundleContext context) {
     this.config = config.withPassingNamespace(ClusterRecord.NAMESPACE);
     this.cluster = new OwnCluster(context);
-    Future<?> unused = thread.scheduleWithFixedDelay(this::record, 0, SECONDS, TimeUnit.SECONDS);
+    Future<?> _ = thread.scheduleWithFixedDelay(this::record, 0, SECONDS, TimeUnit.SECONDS);
   }
 
   private void record() {

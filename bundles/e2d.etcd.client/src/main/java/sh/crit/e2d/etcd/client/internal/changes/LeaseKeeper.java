@@ -69,8 +69,7 @@ final class LeaseKeeper implements AutoCloseable {
             // Answers may arrive after close.
             new ThreadPoolExecutor.DiscardPolicy());
     calls = Stream.generate(() -> new Call(channel)).limit(CALLS).toList();
-    Future<?> unused =
-        thread.scheduleAtFixedRate(this::keep, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    Future<?> _ = thread.scheduleAtFixedRate(this::keep, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   boolean has(long lease) {

@@ -41,18 +41,19 @@ record RecordHeader(long type, int crc, int dataOffset, long dataLength) {
     try {
       while (in.getTotalBytesRead() < length) {
         int tag = in.readTag();
-        if (tag == TYPE_TAG) {
-          type = in.readInt64();
-        } else if (tag == CRC_TAG) {
-          crc = in.readUInt32();
-        } else if (tag == DATA_TAG) {
-          long size = in.readUInt64();
-          int offset = in.getTotalBytesRead();
-          return size == length - offset
-              ? Optional.of(new RecordHeader(type, crc, offset, size))
-              : Optional.empty();
-        } else {
-          return Optional.empty();
+        switch (tag) {
+          case TYPE_TAG -> type = in.readInt64();
+          case CRC_TAG -> crc = in.readUInt32();
+          case DATA_TAG -> {
+            long size = in.readUInt64();
+            int offset = in.getTotalBytesRead();
+            return size == length - offset
+                ? Optional.of(new RecordHeader(type, crc, offset, size))
+                : Optional.empty();
+          }
+          default -> {
+            return Optional.empty();
+          }
         }
       }
     } catch (IOException e) {
