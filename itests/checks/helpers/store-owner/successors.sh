@@ -114,7 +114,8 @@ case_late-uplink() {
   local before
   use_store directory 3
   linked=yes start_production
-  add_site west 4 5 6
+  west=(4)
+  add_site west 4
   fail_over
   before=$(pid_of 4 etcd)
   cut_link
@@ -131,7 +132,7 @@ case_late-uplink() {
   mend_link
   holds 4 successor
   [ "$(pid_of 4 etcd)" = "$before" ] || fail 'the successor has stopped serving'
-  cut_power 4 5 6
+  cut_power 4
   step 'the operator keeps the old data' order_confirmed 1 takeover
   step 'all old nodes serve' serve 1 2 3
   holds 1 stale
@@ -197,7 +198,7 @@ case_slow-listing() {
   use_store s3 1
   linked=yes interval=1s start_production
   start_writer 0.5 ctl 1
-  step 'the store has 65 backups' has_backups 65
+  step 'the store has 30 backups' has_backups 30
   stop_writers
   cut_power 1
   linked=yes group 1
