@@ -186,7 +186,10 @@ class RaceTest {
         });
   }
 
-  /** With real threads: no completed backup is lost, whatever their order. */
+  /**
+   * With real threads: no completed backup is lost, whatever their order. All have one revision,
+   * because a member that stays behind a stored backup has been rolled back.
+   */
   @Test
   void severalNodesAtOnce() throws Exception {
     ManualTiming timing = new ManualTiming();
@@ -198,7 +201,7 @@ class RaceTest {
         for (int i = 0; i < NODES; i++) {
           Bench bench = new Bench(dir.resolve("several"), timing);
           bench.seed = 100L * round + 10L * i;
-          bench.etcd.revision = 10L * round + i;
+          bench.etcd.revision = 10L * round;
           results.add(
               threads.submit(() -> {
                 ready.countDown();
@@ -212,9 +215,9 @@ class RaceTest {
         Bench after = new Bench(dir.resolve("several"), timing);
         after.seed = 5000L + round;
         assertTrue(after.node().service().list().containsAll(made));
-        after.etcd.revision = 10L * round + NODES - 1;
+        after.etcd.revision = 10L * round + 1;
         after.node().service().make(false, line -> {});
-        assertEquals(10L * round + NODES - 1, newest(after).revision());
+        assertEquals(10L * round + 1, newest(after).revision());
       }
     } finally {
       threads.shutdownNow();
