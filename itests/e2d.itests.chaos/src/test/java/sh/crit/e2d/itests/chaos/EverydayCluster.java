@@ -71,7 +71,8 @@ final class EverydayCluster {
     Waits.until("a first start", template::hasState);
     template.powerOff();
     clones.get(0).copyDisk(template);
-    template.configure("host: 127.0.0.1");
+    // The node remembers the size and the store of its first start.
+    template.configure("host: 127.0.0.1\ncluster: {size: 1}\nsnapshot: {file: 'off'}");
     template.run();
     // On a busy machine the first start may have served already.
     Waits.until("a cluster of one", () -> template.hasServed() && answers(template));
