@@ -54,20 +54,14 @@ final class PluginAuthor implements AutoCloseable {
     }
   }
 
-  /** Builds a project offline. */
+  /** Builds a project. It may need other versions of indirect dependencies than e2d does. */
   BuildRun verify(Path project) throws IOException, InterruptedException {
-    Path settings = Files.writeString(directory.resolve("settings.xml"), "<settings/>");
     return BuildRun.maven(
         project,
         local.directory(),
         List.of(
-            "--offline",
-            "-Daether.offline.protocols=file",
-            // Accepts artifacts from any mirror with which this build's local repository was
-            // filled.
-            "-Dmaven.legacyLocalRepo=true",
-            "--settings=" + settings,
-            "--global-settings=" + settings,
+            // Maven warns if a mirror does not serve the list of its prefixes.
+            "-Daether.remoteRepositoryFilter.prefixes=false",
             "-De2d.repository=" + directory.resolve("repository").toUri()));
   }
 
