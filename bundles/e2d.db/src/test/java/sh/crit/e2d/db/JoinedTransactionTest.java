@@ -84,7 +84,11 @@ class JoinedTransactionTest {
   void anotherThreadDoesNotJoin() {
     db.execute(tx -> {
       tx.in(accounts).insert(new Account("bob", 1));
-      assertTrue(CompletableFuture.supplyAsync(() -> accounts.get("bob")).join().isEmpty());
+      assertTrue(
+          CompletableFuture.supplyAsync(
+                  () -> accounts.get("bob"), Thread.ofPlatform().daemon()::start)
+              .join()
+              .isEmpty());
     });
     assertEquals(2, accounts.count());
   }

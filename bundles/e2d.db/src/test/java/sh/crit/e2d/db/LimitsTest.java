@@ -197,7 +197,7 @@ class LimitsTest {
 
   /** In the thread of a transaction it would join that. */
   private static void apart(Runnable work) {
-    CompletableFuture.runAsync(work).join();
+    CompletableFuture.runAsync(work, Thread.ofPlatform().daemon()::start).join();
   }
 
   @Test

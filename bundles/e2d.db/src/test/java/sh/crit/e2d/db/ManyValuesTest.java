@@ -155,7 +155,8 @@ class ManyValuesTest {
         found[0] = tx.in(rows).where(Filter.in(Row::id, numbers(300, 601))).list().size();
         if (runs[0] == 1) {
           // In this thread it would join the transaction.
-          CompletableFuture.runAsync(() -> change(change)).join();
+          CompletableFuture.runAsync(() -> change(change), Thread.ofPlatform().daemon()::start)
+              .join();
         }
         tx.in(rows).update(new Row(0, found[0], 0, "sum"));
       });

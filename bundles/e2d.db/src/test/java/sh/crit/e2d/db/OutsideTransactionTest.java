@@ -94,7 +94,8 @@ class OutsideTransactionTest {
               tx.in(accounts).update(1, now -> new Account(1, now.balance() + 1));
             }
           };
-      CompletableFuture<Void> other = CompletableFuture.runAsync(add);
+      CompletableFuture<Void> other =
+          CompletableFuture.runAsync(add, Thread.ofPlatform().daemon()::start);
       add.run();
       other.join();
     });

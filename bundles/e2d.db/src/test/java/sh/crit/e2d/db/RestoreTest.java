@@ -426,7 +426,8 @@ class RestoreTest {
     assertTrue(locks.acquire("nightly", TIMEOUT).isPresent());
     CompletableFuture<HeldLock> waiter =
         CompletableFuture.supplyAsync(
-            () -> locks.acquire("nightly", TIMEOUT.multipliedBy(4)).orElseThrow());
+            () -> locks.acquire("nightly", TIMEOUT.multipliedBy(4)).orElseThrow(),
+            Thread.ofPlatform().daemon()::start);
     await().atMost(TIMEOUT).until(() -> tickets() == 2);
     backup.restoreAsE2d();
     HeldLock lock = waiter.get();

@@ -225,12 +225,14 @@ class RollingUpdateTest {
   void bothWriteAtOnce() {
     IntStream.range(1, 20).forEach(i -> news.insert(fresh(i, "n" + i, "s" + i)));
     CompletableFuture<Void> older =
-        CompletableFuture.runAsync(() -> {
-          Random random = new Random(7);
-          for (int i = 0; i < 100; i++) {
-            olds.upsert(old(random.nextInt(1, 20), "old" + i));
-          }
-        });
+        CompletableFuture.runAsync(
+            () -> {
+              Random random = new Random(7);
+              for (int i = 0; i < 100; i++) {
+                olds.upsert(old(random.nextInt(1, 20), "old" + i));
+              }
+            },
+            Thread.ofPlatform().daemon()::start);
     Random random = new Random(3);
     for (int i = 0; i < 100; i++) {
       int id = random.nextInt(1, 20);

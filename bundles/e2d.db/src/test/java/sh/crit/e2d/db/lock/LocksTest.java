@@ -83,7 +83,8 @@ class LocksTest {
     take(other, "another").close();
 
     CompletableFuture<HeldLock> next =
-        CompletableFuture.supplyAsync(() -> take(other, "any name/at all"));
+        CompletableFuture.supplyAsync(
+            () -> take(other, "any name/at all"), Thread.ofPlatform().daemon()::start);
     await().until(() -> queue().lines().filter(line -> !line.isEmpty()).count() == 2);
     assertFalse(next.isDone());
     first.close();
@@ -214,7 +215,8 @@ class LocksTest {
     HeldLock lock = take(db, "ctl");
     String name = "/e2db/" + config.namespace() + "/lock/ctl";
     CompletableFuture<String> ctl =
-        CompletableFuture.supplyAsync(() -> etcd.etcdctl("lock", name, "echo", "mine"));
+        CompletableFuture.supplyAsync(
+            () -> etcd.etcdctl("lock", name, "echo", "mine"), Thread.ofPlatform().daemon()::start);
     await().until(() -> queue().lines().filter(line -> !line.isEmpty()).count() == 2);
     assertFalse(ctl.isDone());
     lock.close();
@@ -236,9 +238,11 @@ class LocksTest {
     assertEquals("ann:2", moved.orElseThrow().value());
 
     CompletableFuture<Leadership> bob =
-        CompletableFuture.supplyAsync(() -> yours.campaign("bob", LONG).orElseThrow());
+        CompletableFuture.supplyAsync(
+            () -> yours.campaign("bob", LONG).orElseThrow(), Thread.ofPlatform().daemon()::start);
     CompletableFuture<Optional<Leader>> seen =
-        CompletableFuture.supplyAsync(() -> mine.observe(moved, LONG));
+        CompletableFuture.supplyAsync(
+            () -> mine.observe(moved, LONG), Thread.ofPlatform().daemon()::start);
     ann.close();
     Leadership next = bob.get(1, TimeUnit.MINUTES);
     assertTrue(seen.get(1, TimeUnit.MINUTES).map(Leader::value).orElse("bob").equals("bob"));

@@ -148,11 +148,13 @@ class MixedReleasesTest {
     try (E2db other = E2db.connect(config)) {
       E2dbTable<First> table = other.table(First.class);
       CompletableFuture<Void> duplicates =
-          CompletableFuture.runAsync(() -> {
-            for (int id = 1000; !done.get(); id++) {
-              table.insert(new First(id, "blue", "same"));
-            }
-          });
+          CompletableFuture.runAsync(
+              () -> {
+                for (int id = 1000; !done.get(); id++) {
+                  table.insert(new First(id, "blue", "same"));
+                }
+              },
+              Thread.ofPlatform().daemon()::start);
       try {
         for (int id = 10; id < 50; id++) {
           unique.insert(new UniqueCode(id, "red", "c" + id, 0));

@@ -44,7 +44,8 @@ class FailoverTest {
       E2dbTable<Event> events = writer.table(Event.class);
       CompletableFuture<Void> writing =
           CompletableFuture.runAsync(
-              () -> IntStream.range(0, ROWS).forEach(i -> events.insert(new Event(i))));
+              () -> IntStream.range(0, ROWS).forEach(i -> events.insert(new Event(i))),
+              Thread.ofPlatform().daemon()::start);
 
       List<Integer> told = new ArrayList<>();
       while (told.size() < ROWS) {

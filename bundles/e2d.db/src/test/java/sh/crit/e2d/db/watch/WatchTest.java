@@ -236,7 +236,7 @@ class WatchTest {
     Watch<Job> watch = jobs.query().watch();
     next(watch);
     CompletableFuture<Optional<Changes<Job>>> waiting =
-        CompletableFuture.supplyAsync(() -> watch.next(LONG));
+        CompletableFuture.supplyAsync(() -> watch.next(LONG), Thread.ofPlatform().daemon()::start);
     watch.close();
     CompletionException ended = assertThrows(CompletionException.class, waiting::join);
     assertEquals(Reason.CLOSED, ((E2dbException) ended.getCause()).reason());

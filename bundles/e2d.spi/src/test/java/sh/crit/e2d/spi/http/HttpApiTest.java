@@ -253,7 +253,8 @@ class HttpApiTest {
         };
     CompletableFuture<ErrorCode> ended =
         CompletableFuture.supplyAsync(
-            () -> assertThrows(E2dException.class, () -> patient.ask(get(), LONG)).code());
+            () -> assertThrows(E2dException.class, () -> patient.ask(get(), LONG)).code(),
+            Thread.ofPlatform().daemon()::start);
     assertTrue(begun.await(30, TimeUnit.SECONDS));
     patient.close();
 

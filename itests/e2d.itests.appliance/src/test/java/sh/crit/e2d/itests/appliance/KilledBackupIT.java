@@ -108,7 +108,8 @@ class KilledBackupIT {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       ProcessHandle appliance = node.jvm().orElseThrow();
       Set<Path> before = completed();
-      CompletableFuture<Void> acting = CompletableFuture.runAsync(action);
+      CompletableFuture<Void> acting =
+          CompletableFuture.runAsync(action, Thread.ofPlatform().daemon()::start);
       long end = System.nanoTime() + Waits.PATIENCE.toNanos();
       while (parts().isEmpty() && completed().equals(before)) {
         assertTrue(System.nanoTime() < end, "nothing is written");

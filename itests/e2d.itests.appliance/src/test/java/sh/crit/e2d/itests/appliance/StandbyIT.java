@@ -206,7 +206,8 @@ class StandbyIT {
   private JsonObject takeOver(
       String kind, Node node, GrpcClient client, String words, String... command) {
     CompletableFuture<Orders.Done> order =
-        CompletableFuture.supplyAsync(() -> Orders.carryOut(node, words, command));
+        CompletableFuture.supplyAsync(
+            () -> Orders.carryOut(node, words, command), Thread.ofPlatform().daemon()::start);
     await("the first write")
         .pollInterval(Duration.ofMillis(50))
         .until(() -> order.isCompletedExceptionally() || takesWrites(client));

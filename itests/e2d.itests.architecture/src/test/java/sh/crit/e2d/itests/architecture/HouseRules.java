@@ -80,6 +80,16 @@ final class HouseRules {
         .allowEmptyShould(CodeBase.SHIPPED.stream().noneMatch(ofCore));
   }
 
+  /**
+   * On two processors, Java's common pool has one thread. While a task waits there, no process is
+   * seen to end, and no HTTP answer arrives.
+   */
+  static ArchRule noCommonPool() {
+    return noClasses()
+        .should()
+        .accessTargetWhere(describe("the common pool", HouseRules::usesTheCommonPool));
+  }
+
   /** A test that sleeps is slow or wrong, usually both. */
   static ArchRule noSleep() {
     return noClasses().should().accessTargetWhere(describe("a sleep", HouseRules::sleeps));
@@ -101,6 +111,14 @@ final class HouseRules {
 
   private static boolean holdsThreads(JavaClass type) {
     return List.of(Executor.class, Thread.class).stream().anyMatch(type::isAssignableTo);
+  }
+
+  private static boolean usesTheCommonPool(AccessTarget target) {
+    String name = target.getName();
+    return target.getOwner().getPackageName().startsWith("java.")
+        && (name.matches("parallel(Stream)?|commonPool")
+            || (name.matches("(run|supply|then.*|whenComplete|handle)Async")
+                && !target.getFullName().endsWith("Executor)")));
   }
 
   private static boolean sleeps(AccessTarget target) {

@@ -9,6 +9,7 @@ import sh.crit.e2d.itests.architecture.fixture.core.LooksAtTheClock;
 import sh.crit.e2d.itests.architecture.fixture.core.PrintsStackTraces;
 import sh.crit.e2d.itests.architecture.fixture.core.Sleeper;
 import sh.crit.e2d.itests.architecture.fixture.core.SpeaksToTheTerminal;
+import sh.crit.e2d.itests.architecture.fixture.core.UsesTheCommonPool;
 
 class HouseRulesTest {
 
@@ -36,6 +37,12 @@ class HouseRulesTest {
     HouseRules.timeAndChanceAreInjected().check(CodeBase.SHIPPED);
     assertReports(
         HouseRules.timeAndChanceAreInjected(), LooksAtTheClock.class, "currentTimeMillis");
+  }
+
+  @Test
+  void nothingRunsInTheCommonPool() {
+    HouseRules.noCommonPool().check(CodeBase.SHIPPED);
+    assertReports(HouseRules.noCommonPool(), UsesTheCommonPool.class, "runAsync");
   }
 
   @Test

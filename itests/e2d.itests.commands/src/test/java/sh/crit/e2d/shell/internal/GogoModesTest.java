@@ -354,13 +354,15 @@ class GogoModesTest {
   }
 
   private CompletableFuture<Integer> watch(Client client) {
-    return CompletableFuture.supplyAsync(() -> {
-      try {
-        return client.read(screen, new ByteArrayOutputStream());
-      } catch (IOException e) {
-        throw new CompletionException(e);
-      }
-    });
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return client.read(screen, new ByteArrayOutputStream());
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          }
+        },
+        Thread.ofPlatform().daemon()::start);
   }
 
   @Test

@@ -269,9 +269,11 @@ class ProviderDiscoveryTest {
           inside.decrementAndGet();
           return DiscoveryProvider.Answer.of(List.of());
         });
-    CompletableFuture<DiscoveryView> first = CompletableFuture.supplyAsync(providers::askNow);
+    CompletableFuture<DiscoveryView> first =
+        CompletableFuture.supplyAsync(providers::askNow, Thread.ofPlatform().daemon()::start);
     begun.await();
-    CompletableFuture<DiscoveryView> second = CompletableFuture.supplyAsync(providers::askNow);
+    CompletableFuture<DiscoveryView> second =
+        CompletableFuture.supplyAsync(providers::askNow, Thread.ofPlatform().daemon()::start);
     assertThrows(TimeoutException.class, () -> second.get(200, TimeUnit.MILLISECONDS));
     end.countDown();
 

@@ -123,7 +123,8 @@ class ProviderPlatformTest {
 
   @Test
   void aNoticePassesAHangingDiscovery() throws Exception {
-    CompletableFuture<?> hanging = CompletableFuture.runAsync(providers::askNow);
+    CompletableFuture<?> hanging =
+        CompletableFuture.runAsync(providers::askNow, Thread.ofPlatform().daemon()::start);
     plugin.entered.acquire();
     try {
       assertEquals(MachineNotice.TERMINATION, platform.notice());

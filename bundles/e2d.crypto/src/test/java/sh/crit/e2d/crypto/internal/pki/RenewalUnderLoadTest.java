@@ -48,7 +48,8 @@ class RenewalUnderLoadTest {
     assertEquals(pki.certificate(CertificateProfile.SERVER), etcd.handshake(authority, client));
     AtomicBoolean ended = new AtomicBoolean();
     CompletableFuture<Integer> clients =
-        CompletableFuture.supplyAsync(() -> connect(authority, client, ended));
+        CompletableFuture.supplyAsync(
+            () -> connect(authority, client, ended), Thread.ofPlatform().daemon()::start);
     for (int i = 0; i < RENEWALS && !clients.isDone(); i++) {
       X509Certificate before = pki.certificate(CertificateProfile.SERVER);
       pki.keeper(pki.leaf(CertificateProfile.SERVER, "10.9.8." + i)).update();

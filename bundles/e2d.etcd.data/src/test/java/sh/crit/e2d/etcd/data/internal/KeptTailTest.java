@@ -99,14 +99,16 @@ class KeptTailTest {
     DataTree data = new DataTree(leader.dataDir);
     int before = DataTree.frames(data.lastSegment()).size();
     CompletableFuture<Boolean> answered =
-        CompletableFuture.supplyAsync(() -> {
-          try {
-            call.run();
-            return true;
-          } catch (IOException | InterruptedException | AssertionError e) {
-            return false;
-          }
-        });
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                call.run();
+                return true;
+              } catch (IOException | InterruptedException | AssertionError e) {
+                return false;
+              }
+            },
+            Thread.ofPlatform().daemon()::start);
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))

@@ -37,7 +37,8 @@ class ControlConnectionTest {
         Awaitility.await().until(() -> isReading(reader));
         CompletableFuture<Void> written =
             CompletableFuture.runAsync(
-                () -> write(connection, new Frame(Frame.INPUT, new byte[1])));
+                () -> write(connection, new Frame(Frame.INPUT, new byte[1])),
+                Thread.ofPlatform().daemon()::start);
         written.get(30, TimeUnit.SECONDS);
         client.write(ByteBuffer.wrap(new byte[] {42, 0, 0, 0, 0}));
         assertEquals(42, answer.get(30, TimeUnit.SECONDS));

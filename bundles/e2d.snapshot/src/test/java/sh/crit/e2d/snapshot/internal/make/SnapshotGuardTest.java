@@ -163,7 +163,9 @@ class SnapshotGuardTest {
   void theReaderFollowsASpoolThatIsBeingWritten() throws IOException {
     CompletableFuture<Void> begun = new CompletableFuture<>();
     member.meanwhile = () -> begun.complete(null);
-    var spooling = CompletableFuture.runAsync(() -> snapshot.spool(spool, () -> spare));
+    var spooling =
+        CompletableFuture.runAsync(
+            () -> snapshot.spool(spool, () -> spare), Thread.ofPlatform().daemon()::start);
     begun.join();
     assertArrives();
     spooling.join();

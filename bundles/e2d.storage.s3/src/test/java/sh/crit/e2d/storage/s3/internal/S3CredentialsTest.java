@@ -332,7 +332,7 @@ class S3CredentialsTest {
       }
       assertEquals(
           "AKAMAZON",
-          CompletableFuture.supplyAsync(shared::ofEnvironment)
+          CompletableFuture.supplyAsync(shared::ofEnvironment, Thread.ofPlatform().daemon()::start)
               .get(20, TimeUnit.SECONDS)
               .accessKeyId());
     }

@@ -380,13 +380,15 @@ class ConsistencyMonitorTest {
   @Test
   void writesCompactionsAndDefragmentationsAreNoDifference() throws Exception {
     CompletableFuture<Void> work =
-        CompletableFuture.runAsync(() -> {
-          for (ComparedNode node : nodes) {
-            a.etcd.putMany("busy", 10);
-            compact();
-            node.etcd.call("maintenance/defragment", "{}");
-          }
-        });
+        CompletableFuture.runAsync(
+            () -> {
+              for (ComparedNode node : nodes) {
+                a.etcd.putMany("busy", 10);
+                compact();
+                node.etcd.call("maintenance/defragment", "{}");
+              }
+            },
+            Thread.ofPlatform().daemon()::start);
     while (!work.isDone()) {
       var _ = b.compare();
       assertTrue(versions(b).size() <= 1);

@@ -5,6 +5,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -159,10 +161,7 @@ final class Sampler {
             last.filter(s -> s.status().clusterId().equals(status.clusterId()))
                 .map(Sample::members)
                 .orElse(members);
-        members.parallelStream()
-            .map(MemberView::clientUrl)
-            .filter(url -> !url.isEmpty())
-            .forEach(this::probe);
+        probeAll(members);
       }
       last = Optional.of(new Sample(status, members));
       done.run();
@@ -179,13 +178,22 @@ final class Sampler {
   }
 
   /** The answer, or that there is none, is then known to {@link EtcdStatistics}. */
+  private void probeAll(List<MemberView> members) {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      members.stream()
+          .map(MemberView::clientUrl)
+          .filter(url -> !url.isEmpty())
+          .forEach(url -> threads.execute(() -> probe(url)));
+    }
+  }
+
   private void probe(String clientUrl) {
     try {
       Optional<EtcdCluster> cluster = sources.cluster();
       if (cluster.isPresent()) {
         cluster.get().status(clientUrl, DEADLINE);
       }
-    } catch (E2dException e) {
+    } catch (E2dException | RuntimeException e) {
       LOG.trace("{}", e.getMessage());
     }
   }

@@ -191,7 +191,8 @@ final class PowerCuts {
     scene.excuses().explainOutage();
     CutMoment moment = new CutMoment(scene, scene.members(), files);
     CompletableFuture<Boolean> command =
-        CompletableFuture.supplyAsync(() -> repeatWhileOn(node, words));
+        CompletableFuture.supplyAsync(
+            () -> repeatWhileOn(node, words), Thread.ofPlatform().daemon()::start);
     moment.await(command::isDone);
     scene.cluster().powerOff();
     boolean done = command.join();

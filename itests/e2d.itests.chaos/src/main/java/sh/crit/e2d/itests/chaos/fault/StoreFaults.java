@@ -44,7 +44,8 @@ final class StoreFaults {
     limit(victim, disk, SLOW_BYTES_A_SECOND);
     scene.stage().clients().awaitWrite();
     CompletableFuture<Boolean> backup =
-        CompletableFuture.supplyAsync(() -> victim.order("snapshot"));
+        CompletableFuture.supplyAsync(
+            () -> victim.order("snapshot"), Thread.ofPlatform().daemon()::start);
     List<String> upload =
         List.of("find", disk.store().toString(), "-name", "*.part", "-size", "+1M");
     Waits.until("the upload", () -> Commands.attempt(upload).output().contains(".part\n"));
