@@ -29,7 +29,7 @@ read_jobs() {
     exists "$job" || die "itests/jobs: '$job' is neither a check nor a class with long tests"
     add_job "$group" "$time" "$used" "$job"
   done <"$top/itests/jobs"
-  for name in "${classes[@]}"; do [ -n "${when[$name]:-}" ] || add_job rotation 12 - "$name"; done
+  for name in "${classes[@]}"; do [ -n "${when[$name]:-}" ] || add_job rotation 10 - "$name"; done
   for file in "$top"/itests/checks/*; do
     [ -d "$file" ] || [[ " ${all[*]%% *} " == *" ${file##*/} "* ]] || die "itests/jobs lacks the check ${file##*/}"
   done

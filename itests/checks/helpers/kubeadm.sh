@@ -71,7 +71,7 @@ link_images() { ln "$1"/*.tar "$2" 2>/dev/null || cp "$1"/*.tar "$2"; } # from, 
 docker() { build_image "${@:2}"; } # "build", its arguments
 
 build_images() {
-  base_image
+  base_image trixie
   cluster_images
   (cd "$top" && follow start/install.md 'docker build')
   export_image e2d "$repository:$version"
@@ -101,7 +101,7 @@ pack() { # name, base, entry point, files for /usr/bin
 }
 
 # Like debian:trixie-slim: the minimal system without manuals and translations.
-make_base() { # file
+make_base() { # release of Debian, file
   # shellcheck disable=SC2016 # mmdebstrap gives the hook its argument
   mmdebstrap --quiet --variant=minbase --hook-dir=/usr/share/mmdebstrap/hooks/merged-usr \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/info/*' \
@@ -110,21 +110,21 @@ make_base() { # file
     --aptopt='Acquire::Languages "none"' --aptopt='Dir::Cache::pkgcache ""' --aptopt='Dir::Cache::srcpkgcache ""' \
     --aptopt='DPkg::Post-Invoke { "rm -f /var/cache/apt/archives/*.deb"; }' \
     --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/info/* "$1"/usr/share/locale/*' \
-    trixie "$1"
+    "$1" "$2"
 }
 
-base_image() {
+base_image() { # release of Debian
   local container
-  if [ ! -e "$programs/base-13.tar" ]; then
-    make_base "$programs/new.tar"
-    mv "$programs"/{new,base-13}.tar
+  if [ ! -e "$programs/$1.tar" ]; then
+    make_base "$1" "$programs/new.tar"
+    mv "$programs"/{new,"$1"}.tar
   fi
   container=$(buildah from scratch)
-  buildah add -q "$container" "$programs/base-13.tar" /
+  buildah add -q "$container" "$programs/$1.tar" /
   # The slim image keeps these directories, without which Java's package cannot be configured.
   mkdir -p "$(buildah mount "$container")"/usr/share/man/man{1..8}
   buildah config --env PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin --cmd bash "$container"
-  buildah commit -q --rm "$container" debian:trixie-slim >/dev/null
+  buildah commit -q --rm "$container" "debian:$1-slim" >/dev/null
 }
 
 cluster_images() {
