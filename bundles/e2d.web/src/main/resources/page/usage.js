@@ -79,8 +79,8 @@ function tile({ item: part, width, height, style }, total) {
     el("span", { class: "old", style: { height: `${(part.old / part.size) * 100}%` } }),
     width >= 44 && [
       height >= 28 && el("strong", {}, part.name),
-      height >= 48 && width >= 76 && el("span", {}, amount),
-      height >= 68 && width >= 92 && part.id !== "" && el("small", {}, count(part.keys, "key")),
+      height >= 48 && width >= 76 && el("span", {}, ` ${amount}`),
+      height >= 68 && width >= 92 && part.id !== "" && el("small", {}, ` ${count(part.keys, "key")}`),
     ],
   );
 }
