@@ -113,6 +113,8 @@ class PluginsIT {
             .said()
             .lines()
             .filter(line -> line.contains("WARNING") && !line.contains("Tests run:"))
+            // Maven warns when it finds a library in the second of two repositories.
+            .filter(line -> !line.contains("was downloaded from"))
             .toList();
     assertEquals(List.of(), warnings);
   }
