@@ -38,7 +38,7 @@ start_moto() { # command
 
 # From here on, the environment leads to the player.
 start_player() { # its options
-  CGO_ENABLED=0 go build -C "$top/itests/checks/helpers/auto-scaling" -buildvcs=false -o "$work/player" . || fail 'the player cannot be built'
+  CGO_ENABLED=0 go build -C "$top/itests/checks/helpers/group-player" -buildvcs=false -o "$work/player" . || fail 'the player cannot be built'
   "$work/player" -host "$hub" -manual "$top/docs/$manual" "$@" &
   player=$!
   pids+=($!)

@@ -29,7 +29,15 @@ class GateTest {
     project = directory.resolve("project");
     script =
         new Script(directory).with("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
-    script.program("git", "[ $1 != rev-list ] || echo 15");
+    script.program(
+        "git",
+        """
+        case $1 in
+          rev-list) echo 15 ;;
+          ls-files) find bundles itests -type f ! -path '*/target/*' -print0 ;;
+          status) ls left ;;
+        esac
+        """);
     for (String file :
         List.of("check", "lib/base.sh", "lib/jobs.sh", "lib/side-by-side.sh", "lib/isolated")) {
       copy("itests/" + file);
@@ -128,18 +136,25 @@ class GateTest {
   }
 
   @Test
-  void goesOnWithAFullRunUntilAFileChanges() throws Exception {
+  void resumesAFullRunWithWhatAChangeAffects() throws Exception {
     check("odd", SKIP);
     run(1, "quick slow main even odd huge", "--full");
+    run(1, "odd", "--full");
     check("odd", "");
-    run(0, "odd", "--full");
-    script.program("git", "[ $1 != diff ] || echo changed");
+    check("huge", "true");
+    run(0, "odd huge", "--full");
+    program("itests/checks/helpers/even/cases.sh", "");
+    run(0, "even", "--full");
+    program("itests/checks/helpers/shared.sh", "");
+    run(0, "quick main even odd huge", "--full");
+    program("bundles/b/src/test/java/SlowTest.java", "@Tag(\"long\") // changed");
+    run(0, "quick slow", "--full");
+    program("bundles/b/src/main/java/Product.java", "");
     run(0, "quick slow main even odd huge", "--full");
   }
 
   @Test
   void forgetsAFullRunThatHasLeftAFile() throws Exception {
-    script.program("git", "[ $1 != status ] || ls left");
     check("odd", "touch left");
     run(1, "quick slow main even odd huge", "--full");
     Files.delete(project.resolve("left"));
