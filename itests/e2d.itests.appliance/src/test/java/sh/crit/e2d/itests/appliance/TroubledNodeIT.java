@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
+import sh.crit.e2d.itests.harness.Waits;
 
 /** The commands when files of the node are missing or damaged, or its process is suspended. */
 @Tag("long")
@@ -107,7 +108,9 @@ class TroubledNodeIT {
     processes.forEach(process -> assertFalse(process.isAlive(), "process " + process.pid()));
   }
 
+  /** The running node may write a file meanwhile, which makes rm fail. */
   private static void remove(Path directory) {
-    Commands.attempt(List.of("rm", "-rf", directory.toString())).orFail();
+    List<String> command = List.of("rm", "-rf", directory.toString());
+    Waits.until("the directory is removed", () -> Commands.attempt(command).exit() == 0);
   }
 }
