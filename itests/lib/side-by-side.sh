@@ -1,16 +1,21 @@
 # shellcheck shell=bash
 # Runs the checks of itests/check side by side. Most of them wait for timeouts, so a check starts as soon as the processors have room for its average
-# use, which follows from the columns of itests/jobs. The load of the machine holds it back if those figures are too low.
+# use, which follows from the columns of itests/jobs. On a slower or busier machine, the load and the recent CPU use hold it back.
 
 cores=$(nproc)
 # In hundredths of a processor. The rest is for the peaks, such as three nodes that start.
-capacity=$((cores * 75))
+capacity=$((cores * 90))
 declare -A pid_of=() began_at=()
 
-peak_load=0
+# Sets "load", and "in_use" to the hundredths of a processor that the machine has used in the last five seconds.
+peak_load=0 in_use=0 ticks=0 sampled_at=-5
 watch_load() {
+  local user system
   IFS=. read -r load _ </proc/loadavg
   ((load <= peak_load)) || peak_load=$load
+  read -r _ user _ system _ </proc/stat
+  ((SECONDS >= sampled_at + 5)) || return 0
+  in_use=$((ticks ? (user + system - ticks) / (SECONDS - sampled_at) : 0)) ticks=$((user + system)) sampled_at=$SECONDS
 }
 
 # Sets "share". A check with other arguments than in itests/jobs runs alone.
@@ -21,7 +26,7 @@ share_of() { # job
 has_room_for() { # job
   local job sum=0
   for job in "$1" "${!pid_of[@]}"; do share_of "$job" && sum=$((sum + share)); done
-  ((${#pid_of[@]} == 0 || sum <= capacity && load < 3 * cores))
+  ((${#pid_of[@]} == 0 || sum <= capacity && in_use < capacity && load < 3 * cores))
 }
 
 # The start of a check is its busiest time, and the load shows that late.
