@@ -34,8 +34,7 @@ class GateTest {
         """
         case $1 in
           rev-list) echo 15 ;;
-          ls-files) find bundles itests -type f ! -path '*/target/*' -print0 ;;
-          status) ls left ;;
+          ls-files) find bundles itests -type f ! -path '*/target/*' -print0; printf 'deleted\\0' ;;
         esac
         """);
     for (String file :
@@ -147,7 +146,9 @@ class GateTest {
     run(0, "even", "--full");
     program("itests/checks/helpers/shared.sh", "");
     run(0, "quick main even odd huge", "--full");
-    program("bundles/b/src/test/java/SlowTest.java", "@Tag(\"long\") // changed");
+    program("bundles/b/src/test/java/SlowTest.java", "@Tag(\"long\") SlowTest extends BaseTest");
+    run(0, "quick slow", "--full");
+    program("bundles/b/src/test/java/BaseTest.java", "");
     run(0, "quick slow", "--full");
     program("bundles/b/src/main/java/Product.java", "");
     run(0, "quick slow main even odd huge", "--full");
@@ -155,10 +156,24 @@ class GateTest {
 
   @Test
   void forgetsAFullRunThatHasLeftAFile() throws Exception {
-    check("odd", "touch left");
+    check("odd", "touch itests/left");
     run(1, "quick slow main even odd huge", "--full");
-    Files.delete(project.resolve("left"));
+    Files.delete(project.resolve("itests/left"));
     run(1, "quick slow main even odd huge", "--full");
+  }
+
+  @Test
+  void repeatsOnlyTheCheckThatWasEditedDuringAFullRun() throws Exception {
+    check("huge", "echo true >> itests/checks/even");
+    run(1, "quick slow main even odd huge", "--full");
+    run(0, "even", "--full");
+  }
+
+  @Test
+  void staysRedWhileTheBuildFails() throws Exception {
+    run(0, "quick slow main even odd huge", "--full");
+    program("mvnw", "exit 1");
+    run(1, "", "--full");
   }
 
   @Test
