@@ -26,14 +26,14 @@ share_of() { # job
 has_room_for() { # job
   local job sum=0
   for job in "$1" "${!pid_of[@]}"; do share_of "$job" && sum=$((sum + share)); done
-  ((${#pid_of[@]} == 0 || sum <= capacity && in_use < capacity && load < 3 * cores))
+  ((${#pid_of[@]} == 0 || sum <= capacity))
 }
 
-# The start of a check is its busiest time, and the load shows that late.
-one_is_starting() {
+# The start of a check is its busiest time, and the measurements show that late.
+is_busy() {
   local job
   for job in "${!pid_of[@]}"; do ((SECONDS - ${began_at[$job]} >= 20 / cores)) || return 0; done
-  return 1
+  ((${#pid_of[@]} > 0 && (in_use >= capacity || load >= 3 * cores)))
 }
 
 log_of() { echo "$logs/${1//[^a-zA-Z0-9.-]/_}.log"; } # job
@@ -73,7 +73,7 @@ run_checks() { # jobs
   while ((${#waiting[@]} || ${#pid_of[@]})); do
     watch_load
     for n in "${!waiting[@]}"; do
-      ! one_is_starting || break
+      ! is_busy || break
       job=${waiting[n]}
       has_room_for "$job" || continue
       start_check "$job"
