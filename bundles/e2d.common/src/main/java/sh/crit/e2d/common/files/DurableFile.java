@@ -1,8 +1,7 @@
 package sh.crit.e2d.common.files;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
@@ -12,7 +11,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.Set;
 
-/** Files that survive a power failure. Only the owner can read the files that are created here. */
+/**
+ * Files that survive a power failure. Only the owner can read the files that are created here.
+ *
+ * <p>An interrupt does not cancel a write. A new configuration interrupts a component's threads at
+ * any time, and these files record what has already happened, such as the start of etcd.
+ */
 public final class DurableFile {
   private static final Set<OpenOption> OVERWRITE =
       Set.of(
@@ -36,8 +40,9 @@ public final class DurableFile {
     }
   }
 
+  /** Unlike a {@code FileChannel}, this channel stays open when the thread is interrupted. */
   private static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+    try (var channel = AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
@@ -92,14 +97,10 @@ public final class DurableFile {
 
   private static void write(Path file, byte[] content, Set<OpenOption> options, boolean sync)
       throws IOException {
-    try (FileChannel channel = FileChannel.open(file, options, Permissions.OWNER_FILE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      if (sync) {
-        channel.force(true);
-      }
+    Files.newByteChannel(file, options, Permissions.OWNER_FILE).close();
+    Files.write(file, content);
+    if (sync) {
+      force(file);
     }
   }
 }

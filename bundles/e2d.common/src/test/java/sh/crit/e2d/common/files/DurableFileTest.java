@@ -2,6 +2,7 @@ package sh.crit.e2d.common.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -34,6 +35,20 @@ class DurableFileTest {
     try (var left = Files.list(file.getParent())) {
       assertEquals(List.of(file), left.toList());
     }
+  }
+
+  @Test
+  void anInterruptedThreadStillWritesAndStaysInterrupted() throws Exception {
+    Path file = dir.resolve("address");
+
+    Thread.currentThread().interrupt();
+    try {
+      DurableFile.replace(file, "10.0.0.3\n");
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+
+    assertEquals("10.0.0.3\n", Files.readString(file));
   }
 
   @Test
