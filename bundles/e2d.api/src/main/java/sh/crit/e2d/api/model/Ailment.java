@@ -1,5 +1,7 @@
 package sh.crit.e2d.api.model;
 
+import sh.crit.e2d.api.service.MemberView;
+
 /**
  * What is wrong with a member that is alive.
  *
@@ -31,5 +33,22 @@ public record Ailment(String member, Cause cause, String summary, String remedy)
     public boolean impairs() {
       return compareTo(BEHIND) <= 0;
     }
+  }
+
+  /** Returns a member with this problem. The member is unhealthy if the problem impairs it. */
+  public MemberView appliedTo(MemberView view) {
+    boolean impaired = !view.name().isEmpty() && member.equals(view.name()) && cause.impairs();
+    return new MemberView(
+        view.name(),
+        view.id(),
+        view.peerUrl(),
+        view.clientUrl(),
+        view.role(),
+        impaired ? MemberView.Status.SICK : view.status(),
+        view.revision(),
+        view.dbSize(),
+        view.stance(),
+        summary(),
+        view.zone());
   }
 }

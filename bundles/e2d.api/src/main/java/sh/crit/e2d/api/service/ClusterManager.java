@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * orders. A companion only observes, so it does not register this service.
  */
 @ProviderType
-public interface ClusterManager extends Appliance {
+public interface ClusterManager extends NodeService {
 
   @Override
   DiscoveryView discover();

@@ -1,41 +1,8 @@
 package sh.crit.e2d.api.service;
 
-import java.util.List;
-
 /**
- * The health of this node.
+ * The health of this node. Only e2d creates it, and later versions may add components.
  *
- * @param healthy whether every check passed
- * @param checks the checks in the order in which they were made
- * @param sickness the ailment that impairs its member, in one sentence; empty for none. A member
- *     that is merely slow passes the checks
- * @param assessment what the status of the node means for an operator
+ * @param healthy whether every check of {@code e2d health} has passed
  */
-public record HealthView(
-    boolean healthy, List<Check> checks, String sickness, Assessment assessment) {
-  /**
-   * One check.
-   *
-   * @param name a stable name
-   * @param passed whether it passed
-   * @param detail the finding in one line
-   */
-  public record Check(String name, boolean passed, String detail) {}
-
-  /** Answers of earlier versions have no sickness and no assessment. */
-  public HealthView {
-    sickness = sickness == null ? "" : sickness;
-    assessment = assessment == null ? Assessment.NONE : assessment;
-    checks = List.copyOf(checks);
-  }
-
-  /** Without an assessment. */
-  public HealthView(boolean healthy, List<Check> checks, String sickness) {
-    this(healthy, checks, sickness, Assessment.NONE);
-  }
-
-  /** Without a sickness. */
-  public HealthView(boolean healthy, List<Check> checks) {
-    this(healthy, checks, "");
-  }
-}
+public record HealthView(boolean healthy) {}

@@ -1,7 +1,6 @@
 package sh.crit.e2d.api.service;
 
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.Stance;
 
 /**
@@ -69,23 +68,6 @@ public record MemberView(
   /** Whether its etcd has answered, which that of a sick member may or may not do. */
   public boolean answers() {
     return status == Status.HEALTHY || (status == Status.SICK && revision > 0);
-  }
-
-  /** The same with an ailment, which makes it sick if it names this member and impairs it. */
-  public MemberView with(Ailment found) {
-    boolean sick = !name.isEmpty() && found.member().equals(name) && found.cause().impairs();
-    return new MemberView(
-        name,
-        id,
-        peerUrl,
-        clientUrl,
-        role,
-        sick ? Status.SICK : status,
-        revision,
-        dbSize,
-        stance,
-        found.summary(),
-        zone);
   }
 
   /** The same in a zone. */

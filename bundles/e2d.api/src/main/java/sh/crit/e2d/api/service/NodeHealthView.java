@@ -9,14 +9,14 @@ import java.util.List;
  * @param healthy whether it answered and every check passed
  * @param problem why it did not answer, in one line; empty if it did
  * @param checks its checks, in their order; empty without an answer
- * @param sickness as in {@link HealthView}
- * @param assessment as in {@link HealthView}
+ * @param sickness as in {@link HealthChecksView}
+ * @param assessment as in {@link HealthChecksView}
  */
 public record NodeHealthView(
     String node,
     boolean healthy,
     String problem,
-    List<HealthView.Check> checks,
+    List<HealthChecksView.Check> checks,
     String sickness,
     Assessment assessment) {
   public NodeHealthView {
@@ -28,19 +28,19 @@ public record NodeHealthView(
       String node,
       boolean healthy,
       String problem,
-      List<HealthView.Check> checks,
+      List<HealthChecksView.Check> checks,
       String sickness) {
     this(node, healthy, problem, checks, sickness, Assessment.NONE);
   }
 
   /** Without a sickness. */
   public NodeHealthView(
-      String node, boolean healthy, String problem, List<HealthView.Check> checks) {
+      String node, boolean healthy, String problem, List<HealthChecksView.Check> checks) {
     this(node, healthy, problem, checks, "");
   }
 
   /** The answer of a node. */
-  public static NodeHealthView of(String node, HealthView health) {
+  public static NodeHealthView of(String node, HealthChecksView health) {
     return new NodeHealthView(
         node, health.healthy(), "", health.checks(), health.sickness(), health.assessment());
   }

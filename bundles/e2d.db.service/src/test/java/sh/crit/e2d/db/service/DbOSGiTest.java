@@ -34,9 +34,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.db.ClusterRecord;
 import sh.crit.e2d.db.ClusterRecord.Seat;
 import sh.crit.e2d.db.E2db;
@@ -80,7 +80,7 @@ class DbOSGiTest {
     // this test's.
     services.open(true);
     assertNull(services.getService(), "a service without a configuration");
-    context.registerService(Appliance.class, appliance(), null);
+    context.registerService(NodeService.class, appliance(), null);
     framework.configure(
         "sh.crit.e2d.db",
         Map.of("endpoints", new String[] {TestEtcd.clientUrl()}, "namespace", config.namespace()));
@@ -98,7 +98,7 @@ class DbOSGiTest {
   }
 
   /** An appliance whose only working method returns its status. */
-  private static Appliance appliance() {
+  private static NodeService appliance() {
     MemberView member =
         new MemberView(
             "n1",
@@ -110,8 +110,8 @@ class DbOSGiTest {
             1,
             1,
             Optional.empty());
-    StatusView status =
-        new StatusView(
+    NodeStatusView status =
+        new NodeStatusView(
             "n1",
             NodeStatus.RUNNING,
             "",
@@ -132,11 +132,11 @@ class DbOSGiTest {
             List.of(),
             List.of(),
             List.of());
-    return (Appliance)
+    return (NodeService)
         Proxy.newProxyInstance(
-            Appliance.class.getClassLoader(),
-            new Class<?>[] {Appliance.class},
-            (proxy, method, arguments) -> method.getName().equals("status") ? status : null);
+            NodeService.class.getClassLoader(),
+            new Class<?>[] {NodeService.class},
+            (proxy, method, arguments) -> method.getName().equals("nodeStatus") ? status : null);
   }
 
   /** Returns what the node's service wrote about its own cluster. */

@@ -6,8 +6,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
@@ -35,7 +35,7 @@ public final class BundleCommand implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(BundleCommand.class);
 
   private final RecoveryBundles bundles;
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
   public BundleCommand(@Reference RecoveryBundles bundles, @Reference ClusterManager appliance) {

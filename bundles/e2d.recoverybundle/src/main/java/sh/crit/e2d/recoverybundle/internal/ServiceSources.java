@@ -12,12 +12,12 @@ import org.osgi.framework.ServiceReference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 import sh.crit.e2d.spi.storage.StorageProvider;
@@ -39,12 +39,12 @@ record ServiceSources(BundleContext context) implements BundleSources {
   }
 
   private Optional<StandbyView> part() {
-    return find(Appliance.class).map(Appliance::status).flatMap(StatusView::standby);
+    return find(NodeService.class).map(NodeService::nodeStatus).flatMap(NodeStatusView::standby);
   }
 
   @Override
   public Maker node() {
-    Optional<StatusView> status = find(Appliance.class).map(Appliance::status);
+    Optional<NodeStatusView> status = find(NodeService.class).map(NodeService::nodeStatus);
     boolean leads =
         status
             .filter(now -> now.state() == NodeStatus.RUNNING || now.state() == NodeStatus.DEGRADED)
@@ -56,14 +56,14 @@ record ServiceSources(BundleContext context) implements BundleSources {
         .filter(plugin -> !plugin.file().isEmpty())
         .forEach(plugin -> plugins.put(plugin.file(), plugin.version()));
     return new Maker(
-        status.map(StatusView::node).orElse(""),
-        status.map(StatusView::clusterId).orElse(""),
+        status.map(NodeStatusView::node).orElse(""),
+        status.map(NodeStatusView::clusterId).orElse(""),
         leads && find(Snapshots.class).map(backups -> backups.state().newest()).isPresent(),
         Map.of(
             "e2d",
             String.valueOf(context.getProperty("e2d.version")),
             "etcd",
-            status.map(StatusView::etcdVersion).orElse(""),
+            status.map(NodeStatusView::etcdVersion).orElse(""),
             "java",
             System.getProperty("java.version")),
         plugins);

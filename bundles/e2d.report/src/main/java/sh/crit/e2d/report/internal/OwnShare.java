@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.Monitoring;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.ViewJson;
@@ -84,12 +84,12 @@ final class OwnShare implements AutoCloseable {
     live.put(
         "log/e2d-recent.log",
         redactor -> OwnLogFilter.filter(require(RecentLog.class).text().lines(), redactor));
-    view("decisions.json", () -> require(Appliance.class).explain(DECISIONS));
-    view("orders.json", () -> require(Appliance.class).pastOrders());
-    view("vitals.json", () -> require(Appliance.class).vitals());
-    view("status.json", () -> require(Appliance.class).status());
-    view("plan.json", () -> require(Appliance.class).plan());
-    view("health.json", () -> require(Appliance.class).health());
+    view("decisions.json", () -> require(NodeService.class).explain(DECISIONS));
+    view("orders.json", () -> require(NodeService.class).pastOrders());
+    view("vitals.json", () -> require(NodeService.class).vitals());
+    view("status.json", () -> require(NodeService.class).nodeStatus());
+    view("plan.json", () -> require(NodeService.class).plan());
+    view("health.json", () -> require(NodeService.class).healthChecks());
     view("backups.json", () -> services.find(Snapshots.class).map(Snapshots::state));
     view(
         "plugins.json",
@@ -191,7 +191,7 @@ final class OwnShare implements AutoCloseable {
   }
 
   private List<String> etcdMetrics() throws E2dException {
-    StatusView status = require(Appliance.class).localStatus();
+    NodeStatusView status = require(NodeService.class).localStatus();
     return status.etcdPid() <= 0
         ? List.of()
         : require(EtcdStatistics.class)

@@ -18,9 +18,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Reports;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
 
@@ -72,7 +72,7 @@ public final class ReportComponent implements Reports {
 
   @Override
   public List<Share> write(OutputStream archive) throws IOException {
-    Optional<StatusView> status = find(Appliance.class).map(Appliance::status);
+    Optional<NodeStatusView> status = find(NodeService.class).map(NodeService::nodeStatus);
     Optional<Gossip> gossip = find(Gossip.class);
     Map<String, String> members = new HashMap<>();
     status.ifPresent(
@@ -86,9 +86,10 @@ public final class ReportComponent implements Reports {
     }
     List<ReportArchive.Source> sources = new ArrayList<>();
     sources.add(
-        new ReportArchive.Source(status.map(StatusView::node).orElse("this node"), own()::read));
+        new ReportArchive.Source(
+            status.map(NodeStatusView::node).orElse("this node"), own()::read));
     List<PeerSighting> heard = gossip.map(Gossip::sightings).orElse(List.of());
-    String ownUrl = status.map(StatusView::peerUrl).orElse("");
+    String ownUrl = status.map(NodeStatusView::peerUrl).orElse("");
     find(Questions.class)
         .ifPresent(
             questions -> sources.addAll(ReportQuestions.others(questions, heard, members, ownUrl)));

@@ -3,7 +3,7 @@ package sh.crit.e2d.spi.command;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.common.text.ShellQuoting;
@@ -27,7 +27,7 @@ public final class Orders {
 
   /** Gives the order. A plan is a normal answer, but a confirmed order must be carried out. */
   public static CommandResult<OrderView> give(
-      Appliance appliance, Order.Kind kind, String subject, Call call) throws E2dException {
+      NodeService appliance, Order.Kind kind, String subject, Call call) throws E2dException {
     Order order = new Order(kind, subject, call.value("--confirm"), call.has("--without-backup"));
     OrderView view = appliance.order(order, call.progress());
     if (!view.done() && call.has("--confirm")) {

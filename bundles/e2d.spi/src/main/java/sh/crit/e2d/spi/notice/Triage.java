@@ -9,10 +9,10 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.api.service.NodeStatusView.BackupHealth;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.api.service.StatusView.BackupHealth;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
@@ -44,31 +44,31 @@ public final class Triage {
   private static final String WRITABLE = "yes: the cluster accepts writes";
   private static final String ENABLE_BACKUPS = "set snapshot.file to enable backups";
 
-  private final StatusView status;
+  private final NodeStatusView status;
   private final boolean quorum;
 
   private record Access(String condition, String writes) {}
 
-  private Triage(StatusView status, boolean quorum) {
+  private Triage(NodeStatusView status, boolean quorum) {
     this.status = status;
     // The quorum may be older than the stop of the local etcd, if a step has run since then.
     this.quorum = quorum && !(isLocalMemberStopped() && isMajorityUnreachable());
   }
 
   /** Assesses a status, which lists members only if a quorum has answered. */
-  public static Assessment assess(StatusView status) {
+  public static Assessment assess(NodeStatusView status) {
     return assess(status, !status.members().isEmpty());
   }
 
   /** The same for a caller that has more recent knowledge of the quorum. */
-  public static Assessment assess(StatusView status, boolean quorum) {
+  public static Assessment assess(NodeStatusView status, boolean quorum) {
     Triage triage = new Triage(status, quorum);
     Access access = triage.access();
     return new Assessment(access.condition(), access.writes(), triage.data(), triage.action());
   }
 
   /** The same after a linearizable read from the local etcd has failed, which is more recent. */
-  public static Assessment assessAfterFailedRead(StatusView status) {
+  public static Assessment assessAfterFailedRead(NodeStatusView status) {
     Assessment last = assess(status);
     return last.writes().equals(WRITABLE)
         ? new Assessment(
@@ -80,7 +80,7 @@ public final class Triage {
   }
 
   /** Whether backups go to a store that is not in the configuration file, where a restore looks. */
-  public static boolean isStoreUnsaved(StatusView status) {
+  public static boolean isStoreUnsaved(NodeStatusView status) {
     return status.warnings().stream()
         .filter(warning -> warning.startsWith(EffectiveConfiguration.UNSAVED))
         .map(warning -> warning.split(";", 2)[0])

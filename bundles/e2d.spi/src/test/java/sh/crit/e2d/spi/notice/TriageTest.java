@@ -15,21 +15,21 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.api.service.NodeStatusView.BackupHealth;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.api.service.StatusView.BackupHealth;
 
 class TriageTest {
   /**
    * Facts are words: +code is a wait, !code a warning, each "up" or "down" a listed member,
    * "stopped" the local member without its etcd, and "paused" such a member on a paused peer.
    */
-  private static StatusView status(NodeStatus state, String facts) {
+  private static NodeStatusView status(NodeStatus state, String facts) {
     List<String> words = List.of(facts.split(" ", -1));
     boolean empty = words.contains("empty");
     List<Notice> warnings = notices(words, "!");
-    return new StatusView(
+    return new NodeStatusView(
         "n1",
         state,
         "",
@@ -168,7 +168,7 @@ class TriageTest {
   })
   void aPlannedRestartHidesNoOtherProblem(String problem, String action) {
     String restart = " +restarting !member-unreachable " + problem;
-    for (StatusView node :
+    for (NodeStatusView node :
         List.of(
             status(NodeStatus.RUNNING, "up up down" + restart),
             status(NodeStatus.DEGRADED, "up up stopped" + restart))) {
@@ -182,7 +182,7 @@ class TriageTest {
     assertEquals(
         Triage.POSSIBLY_UNAVAILABLE,
         Triage.assessAfterFailedRead(status(NodeStatus.RUNNING, "up")).condition());
-    StatusView spare = status(NodeStatus.WAITING, "empty up +spare");
+    NodeStatusView spare = status(NodeStatus.WAITING, "empty up +spare");
     assertEquals(Triage.assess(spare), Triage.assessAfterFailedRead(spare));
   }
 

@@ -4,8 +4,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -34,7 +34,7 @@ import sh.crit.e2d.spi.command.Orders;
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 public final class StandbyCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
   public StandbyCommand(@Reference ClusterManager appliance) {

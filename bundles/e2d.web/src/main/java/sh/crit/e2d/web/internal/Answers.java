@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** Health, readiness and metrics. Any thread; may block while etcd is asked. */
@@ -81,13 +81,14 @@ final class Answers {
 
   /** The checks include a linearizable read. */
   private Answer health() {
-    Optional<Appliance> appliance = sources.appliance();
+    Optional<NodeService> appliance = sources.appliance();
     if (appliance.isEmpty()) {
       return Answer.json(
           false,
-          new HealthView(false, List.of(new HealthView.Check("appliance", false, NOT_READY))));
+          new HealthChecksView(
+              false, List.of(new HealthChecksView.Check("appliance", false, NOT_READY))));
     }
-    HealthView health = appliance.get().health();
+    HealthChecksView health = appliance.get().healthChecks();
     return Answer.json(health.healthy(), health);
   }
 
@@ -97,10 +98,10 @@ final class Answers {
    * because a member that hangs would make the probes of all others time out.
    */
   private Answer ready() {
-    Optional<StatusView> status = sources.appliance().map(Appliance::localStatus);
+    Optional<NodeStatusView> status = sources.appliance().map(NodeService::localStatus);
     Optional<String> refusal =
         status
-            .flatMap(StatusView::ownAilment)
+            .flatMap(NodeStatusView::ownAilment)
             .filter(own -> own.cause() == Ailment.Cause.DATA_DIFFERS)
             .map(Ailment::summary)
             .or(() -> status.filter(Answers::serves).flatMap(Answers::standbyRefusal));
@@ -108,12 +109,12 @@ final class Answers {
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("ready", ready);
     answer.put("state", status.map(s -> s.state().name()).orElse(NodeStatus.STARTING.name()));
-    answer.put("reason", refusal.or(() -> status.map(StatusView::reason)).orElse(NOT_READY));
-    answer.put("waitingFor", status.map(StatusView::waitingFor).orElse(List.of()));
+    answer.put("reason", refusal.or(() -> status.map(NodeStatusView::reason)).orElse(NOT_READY));
+    answer.put("waitingFor", status.map(NodeStatusView::waitingFor).orElse(List.of()));
     return Answer.json(ready, answer);
   }
 
-  private static Optional<String> standbyRefusal(StatusView status) {
+  private static Optional<String> standbyRefusal(NodeStatusView status) {
     return status
         .standby()
         .filter(StandbyView::refusesClients)
@@ -125,7 +126,7 @@ final class Answers {
    * A changed password or an old disk degrades all nodes at once, and must not take etcd from its
    * clients.
    */
-  private static boolean serves(StatusView status) {
+  private static boolean serves(NodeStatusView status) {
     return status.state() == NodeStatus.RUNNING
         || status.reason().equals(NodeStatus.PASSWORD_REFUSED)
         || status.reason().equals(NodeStatus.OLDER_CLUSTER_STOPPED);

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.spi.etcd.EtcdUsers;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
@@ -48,7 +48,7 @@ final class KeyReaders {
 
   private boolean ask(X509Certificate client) {
     Optional<EtcdUsers> users = sources.users();
-    Optional<Appliance> appliance = sources.appliance();
+    Optional<NodeService> appliance = sources.appliance();
     try {
       return users.isPresent()
           && appliance.isPresent()

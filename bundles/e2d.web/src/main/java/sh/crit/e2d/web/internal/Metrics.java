@@ -9,19 +9,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**
@@ -41,7 +41,7 @@ final class Metrics {
   /** Writes all metrics; returns their media type. */
   String write(OutputStream out) throws IOException {
     MetricsText metrics = new MetricsText();
-    Optional<Appliance> appliance = sources.appliance();
+    Optional<NodeService> appliance = sources.appliance();
     metrics.gauge("e2d_core_active", "Whether the e2d core is active", appliance);
     appliance.ifPresent(core -> node(metrics, core));
     Optional<Snapshots> snapshots = sources.snapshots();
@@ -65,8 +65,8 @@ final class Metrics {
                 "e2d_mass_deletion_time_seconds", "When the last mass deletion finished", time));
   }
 
-  private void node(MetricsText metrics, Appliance core) {
-    StatusView status = core.status();
+  private void node(MetricsText metrics, NodeService core) {
+    NodeStatusView status = core.nodeStatus();
     metrics.info(
         "e2d",
         "Names and versions of this node",
@@ -94,7 +94,7 @@ final class Metrics {
     status.companion().ifPresent(part -> companion(metrics, part));
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
-    health(metrics, core.health());
+    health(metrics, core.healthChecks());
     decisions(metrics, core.explain(1));
     new SicknessMetrics(metrics)
         .add(status.ailments(), core.vitals(), core.explain(Integer.MAX_VALUE));
@@ -132,7 +132,7 @@ final class Metrics {
     }
   }
 
-  private static void counts(MetricsText metrics, StatusView status) {
+  private static void counts(MetricsText metrics, NodeStatusView status) {
     metrics.gauge(
         "e2d_waiting_for",
         "Number of conditions that this node waits for",
@@ -152,7 +152,7 @@ final class Metrics {
         "e2d_required_members", "The configured number of members", status.requiredClusterSize());
   }
 
-  private static void members(MetricsText metrics, StatusView status) {
+  private static void members(MetricsText metrics, NodeStatusView status) {
     for (MemberView.Role role : MemberView.Role.values()) {
       long count = status.members().stream().filter(m -> m.role() == role).count();
       metrics.labelled(
@@ -175,7 +175,7 @@ final class Metrics {
     metrics.gauge("e2d_leader", "Whether this node's member is the leader", flag(leads));
   }
 
-  private static void etcd(MetricsText metrics, StatusView status) {
+  private static void etcd(MetricsText metrics, NodeStatusView status) {
     boolean up =
         status.companion().isPresent() ? !status.clientUrl().isEmpty() : status.etcdPid() > 0;
     metrics.gauge("e2d_etcd_up", "Whether this node's etcd runs", flag(up));
@@ -258,9 +258,9 @@ final class Metrics {
                 labels));
   }
 
-  private static void health(MetricsText metrics, HealthView health) {
+  private static void health(MetricsText metrics, HealthChecksView health) {
     metrics.gauge("e2d_healthy", "Whether every check passed", flag(health.healthy()));
-    for (HealthView.Check check : health.checks()) {
+    for (HealthChecksView.Check check : health.checks()) {
       metrics.labelled(
           "e2d_check_passed",
           "Whether a health check passed",

@@ -9,9 +9,9 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.api.service.UsageView.Share;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
@@ -110,8 +110,8 @@ final class UsageAnswers {
   private boolean isSick() {
     return sources
         .appliance()
-        .map(Appliance::localStatus)
-        .flatMap(StatusView::ownAilment)
+        .map(NodeService::localStatus)
+        .flatMap(NodeStatusView::ownAilment)
         .filter(own -> own.cause().impairs())
         .isPresent();
   }

@@ -16,13 +16,13 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.Monitoring;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.PageView;
 import sh.crit.e2d.api.service.Snapshots;
@@ -47,7 +47,7 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 @Designate(ocd = WebConfig.class)
 public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile Snapshots snapshots;
@@ -103,7 +103,7 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   }
 
   @Override
-  public Optional<Appliance> appliance() {
+  public Optional<NodeService> appliance() {
     return Optional.ofNullable(appliance);
   }
 

@@ -17,12 +17,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.DeliveryView;
 import sh.crit.e2d.api.service.Monitoring;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.PageView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.spi.crypto.ClusterKeys;
 import sh.crit.e2d.web.internal.alert.AlertCommand;
@@ -186,12 +186,12 @@ final class WebService implements Monitoring, AutoCloseable {
           "",
           "alerts have no receiver: set alerts.webhook or alerts.command");
     }
-    Optional<StatusView> status = sources.appliance().map(Appliance::status);
+    Optional<NodeStatusView> status = sources.appliance().map(NodeService::nodeStatus);
     return monitor
         .alerter()
         .test(
-            status.map(StatusView::clusterId).orElse(""),
-            status.map(StatusView::node).orElse(""),
+            status.map(NodeStatusView::clusterId).orElse(""),
+            status.map(NodeStatusView::node).orElse(""),
             clock.instant());
   }
 

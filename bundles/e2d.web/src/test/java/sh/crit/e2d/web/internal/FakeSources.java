@@ -14,7 +14,6 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
@@ -22,12 +21,14 @@ import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PastOrderView;
@@ -37,7 +38,6 @@ import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -47,7 +47,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** An appliance with three members, one of which does not answer, and one backup. */
-public final class FakeSources implements Sources, Appliance, EtcdStatistics {
+public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public final AtomicInteger healthAsked = new AtomicInteger();
   public final AtomicInteger statusAsked = new AtomicInteger();
   public final FakeStore store = new FakeStore();
@@ -99,7 +99,7 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   }
 
   @Override
-  public Optional<Appliance> appliance() {
+  public Optional<NodeService> appliance() {
     return there ? Optional.of(this) : Optional.empty();
   }
 
@@ -208,14 +208,14 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   volatile Optional<CompanionView> companion = Optional.empty();
 
   @Override
-  public StatusView status() {
+  public NodeStatusView nodeStatus() {
     statusAsked.incrementAndGet();
     return localStatus();
   }
 
   @Override
-  public StatusView localStatus() {
-    return new StatusView(
+  public NodeStatusView localStatus() {
+    return new NodeStatusView(
         "n1",
         state,
         reason,
@@ -345,9 +345,10 @@ public final class FakeSources implements Sources, Appliance, EtcdStatistics {
   }
 
   @Override
-  public HealthView health() {
+  public HealthChecksView healthChecks() {
     healthAsked.incrementAndGet();
-    return new HealthView(healthy, List.of(new HealthView.Check("quorum", healthy, "it is")));
+    return new HealthChecksView(
+        healthy, List.of(new HealthChecksView.Check("quorum", healthy, "it is")));
   }
 
   @Override

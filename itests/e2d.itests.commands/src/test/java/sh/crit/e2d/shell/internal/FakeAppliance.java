@@ -11,19 +11,19 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PlanView;
-import sh.crit.e2d.api.service.StatusView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
 public final class FakeAppliance implements ClusterManager {
   public final CountDownLatch hanging = new CountDownLatch(1);
   public final CountDownLatch interrupted = new CountDownLatch(1);
   public final AtomicInteger shutdowns = new AtomicInteger();
-  public volatile StatusView status = SampleViews.running();
+  public volatile NodeStatusView status = SampleViews.running();
   public volatile List<MemberView> members = List.of(SampleViews.LEADER);
   public volatile DiscoveryView discovery = SampleViews.discovery("");
   public volatile boolean quorum = true;
@@ -35,7 +35,7 @@ public final class FakeAppliance implements ClusterManager {
   public volatile List<String> newerBackups = List.of();
 
   @Override
-  public StatusView status() {
+  public NodeStatusView nodeStatus() {
     return status;
   }
 
@@ -71,7 +71,7 @@ public final class FakeAppliance implements ClusterManager {
   }
 
   @Override
-  public HealthView health() {
+  public HealthChecksView healthChecks() {
     if (hang) {
       hanging.countDown();
       try {

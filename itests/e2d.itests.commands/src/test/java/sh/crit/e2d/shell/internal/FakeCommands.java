@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
@@ -65,8 +65,8 @@ public final class FakeCommands implements CommandSource {
   }
 
   @Override
-  public Optional<Appliance> appliance() {
-    return Optional.ofNullable((Appliance) services.get(Appliance.class));
+  public Optional<NodeService> appliance() {
+    return Optional.ofNullable((NodeService) services.get(NodeService.class));
   }
 
   @Override

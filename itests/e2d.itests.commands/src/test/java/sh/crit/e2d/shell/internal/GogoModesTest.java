@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.config.internal.command.Settings;
 import sh.crit.e2d.shell.internal.command.Json;
@@ -59,7 +59,7 @@ class GogoModesTest {
 
   @BeforeEach
   void open() throws E2dException {
-    ref.add(Appliance.class, appliance);
+    ref.add(NodeService.class, appliance);
     ref.add(NodeLog.class, log);
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
@@ -577,7 +577,7 @@ class GogoModesTest {
 
   @Test
   void promptShowsThatTheCoreIsMissing() throws Exception {
-    ref.remove(Appliance.class);
+    ref.remove(NodeService.class);
     try (Client client = shell()) {
       CompletableFuture<Integer> exit = watch(client);
       awaitShown(PROMPT);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.Snapshots;
@@ -39,7 +39,7 @@ class OrdersTest {
 
   @BeforeEach
   void open() throws E2dException {
-    ref.add(Appliance.class, appliance);
+    ref.add(NodeService.class, appliance);
     ref.add(Snapshots.class, new FakeSnapshots());
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);

@@ -8,13 +8,13 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.PluginView;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
 
 /** Sample answers of an appliance. */
 public final class SampleViews {
@@ -46,16 +46,16 @@ public final class SampleViews {
 
   private SampleViews() {}
 
-  public static StatusView running() {
-    return running(new StatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true));
+  public static NodeStatusView running() {
+    return running(new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true));
   }
 
-  public static StatusView running(StatusView.SnapshotView backup) {
+  public static NodeStatusView running(NodeStatusView.SnapshotView backup) {
     return running(backup, "backups are not encrypted");
   }
 
-  public static StatusView running(StatusView.SnapshotView backup, String warning) {
-    return new StatusView(
+  public static NodeStatusView running(NodeStatusView.SnapshotView backup, String warning) {
+    return new NodeStatusView(
         "alpha",
         NodeStatus.RUNNING,
         "voting member of a cluster with quorum",
@@ -86,8 +86,8 @@ public final class SampleViews {
         List.of(warning));
   }
 
-  public static StatusView waiting() {
-    return new StatusView(
+  public static NodeStatusView waiting() {
+    return new NodeStatusView(
         "alpha",
         NodeStatus.WAITING,
         "no quorum",
@@ -210,11 +210,11 @@ public final class SampleViews {
     return new Snapshots.Drill(FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345);
   }
 
-  public static HealthView health(boolean healthy) {
-    return new HealthView(
+  public static HealthChecksView health(boolean healthy) {
+    return new HealthChecksView(
         healthy,
         List.of(
-            new HealthView.Check("etcd", true, "answers in 3 ms"),
-            new HealthView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")));
+            new HealthChecksView.Check("etcd", true, "answers in 3 ms"),
+            new HealthChecksView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")));
   }
 }

@@ -23,8 +23,8 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.launcher.internal.framework.SystemPackages;
 import sh.crit.e2d.shell.internal.control.Client;
@@ -36,7 +36,9 @@ import sh.crit.e2d.testkit.osgi.BundleFramework;
  */
 @Timeout(120)
 class ShellOSGiTest {
-  private static final String[] NODE = {Appliance.class.getName(), ClusterManager.class.getName()};
+  private static final String[] NODE = {
+    NodeService.class.getName(), ClusterManager.class.getName()
+  };
   @TempDir private Path dir;
   private final FakeAppliance appliance = new FakeAppliance();
   @RegisterExtension final BundleFramework framework = new BundleFramework();

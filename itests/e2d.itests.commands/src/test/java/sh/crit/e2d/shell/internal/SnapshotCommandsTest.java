@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.shell.internal.control.Client;
@@ -42,7 +42,7 @@ class SnapshotCommandsTest {
 
   @BeforeEach
   void open() throws E2dException {
-    services.add(Appliance.class, appliance);
+    services.add(NodeService.class, appliance);
     services.add(Snapshots.class, snapshots);
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(services);
@@ -205,7 +205,7 @@ class SnapshotCommandsTest {
       assertEquals(refused, command(words(typed)), typed);
       assertEquals(refused, line(typed), typed);
     }
-    services.remove(Appliance.class);
+    services.remove(NodeService.class);
     assertTrue(command("snapshot").err().startsWith("e2d: the node is not ready: "));
     services.add(Snapshots.class, snapshots);
     assertEquals(0, command("snapshot", "list").exitCode());

@@ -35,7 +35,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
@@ -133,18 +133,18 @@ class BundlesOSGiTest {
             DiscoveryProvider.class)) {
       assertNotNull(framework.service(type));
     }
-    Appliance appliance = framework.service(Appliance.class);
+    NodeService appliance = framework.service(NodeService.class);
     await("the node serves")
         .atMost(PATIENCE)
-        .until(() -> appliance.status().state() == NodeStatus.RUNNING);
+        .until(() -> appliance.nodeStatus().state() == NodeStatus.RUNNING);
     aConfigurationUpdateReachesTheRunningProvider(appliance);
     aConfigurationUpdateReachesTheRunningCore(appliance);
   }
 
   @Test
   void aChangeInConfigAdminIsKeptOrTakenBack() throws Exception {
-    Appliance appliance = framework.service(Appliance.class);
-    await().atMost(PATIENCE).until(() -> appliance.status().state() == NodeStatus.RUNNING);
+    NodeService appliance = framework.service(NodeService.class);
+    await().atMost(PATIENCE).until(() -> appliance.nodeStatus().state() == NodeStatus.RUNNING);
     Path other = directory.resolve("other/etcd.snapshot");
     e2d("config", "set", "snapshot.file", directory.resolve("former/etcd.snapshot").toString());
 
@@ -156,15 +156,19 @@ class BundlesOSGiTest {
         e2d("config", "show")
             .matches("(?s).*snapshot.file +" + other.toUri() + " +Config Admin.*"));
     String keep = "save it with: e2d config set snapshot.file " + other.toUri();
-    assertTrue(appliance.status().warnings().toString().contains(keep));
-    assertTrue(appliance.health().checks().toString().contains(keep));
+    assertTrue(appliance.nodeStatus().warnings().toString().contains(keep));
+    assertTrue(appliance.healthChecks().checks().toString().contains(keep));
     assertTrue(
-        appliance.status().warnings().toString().contains("5m is not a number of milliseconds"));
+        appliance
+            .nodeStatus()
+            .warnings()
+            .toString()
+            .contains("5m is not a number of milliseconds"));
 
     e2d("config", "set", "snapshot.file", other.toUri().toString());
 
     assertTrue(Files.readString(file).contains(other.toString()));
-    assertFalse(appliance.status().warnings().toString().contains("Config Admin"));
+    assertFalse(appliance.nodeStatus().warnings().toString().contains("Config Admin"));
   }
 
   @Test
@@ -192,7 +196,8 @@ class BundlesOSGiTest {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  private void aConfigurationUpdateReachesTheRunningProvider(Appliance appliance) throws Exception {
+  private void aConfigurationUpdateReachesTheRunningProvider(NodeService appliance)
+      throws Exception {
     String peer = absentPeer();
     DiscoveryProvider before = framework.context().getService(fixedPeers());
 
@@ -225,10 +230,10 @@ class BundlesOSGiTest {
   }
 
   /** Uses another provider, which watches its file. */
-  private void aConfigurationUpdateReachesTheRunningCore(Appliance before) throws Exception {
+  private void aConfigurationUpdateReachesTheRunningCore(NodeService before) throws Exception {
     String first = absentPeer();
     String second = absentPeer();
-    long pid = before.status().etcdPid();
+    long pid = before.nodeStatus().etcdPid();
     Path list = directory.resolve("peers");
     Files.writeString(list, first + "\n");
 
@@ -241,13 +246,13 @@ class BundlesOSGiTest {
 
     Files.writeString(list, "");
     await("it is reported as empty").atMost(PATIENCE).until(() -> knows(before, "is empty"));
-    assertSame(before, framework.service(Appliance.class));
-    assertEquals(pid, before.status().etcdPid());
-    assertEquals(NodeStatus.RUNNING, before.status().state());
+    assertSame(before, framework.service(NodeService.class));
+    assertEquals(pid, before.nodeStatus().etcdPid());
+    assertEquals(NodeStatus.RUNNING, before.nodeStatus().state());
   }
 
   /** The last result of discovery is among the facts of the plan. */
-  private static boolean knows(Appliance appliance, String words) {
+  private static boolean knows(NodeService appliance, String words) {
     return appliance.plan().facts().stream().anyMatch(fact -> fact.contains(words));
   }
 

@@ -4,7 +4,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -29,10 +29,10 @@ import sh.crit.e2d.spi.command.Orders;
     },
     timeout = Wait.UNLIMITED)
 public final class DefragCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public DefragCommand(@Reference Appliance appliance) {
+  public DefragCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

@@ -4,9 +4,9 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.command.TextStyle;
     section = Section.STATE,
     ownCluster = true)
 public final class DiscoverCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
   public DiscoverCommand(@Reference ClusterManager appliance) {

@@ -4,8 +4,8 @@ import java.util.List;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ExplanationView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -23,10 +23,10 @@ import sh.crit.e2d.spi.command.TextStyle;
     section = Section.STATE,
     flags = "-n, --limit N: maximum number of decisions (10)")
 public final class ExplainCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public ExplainCommand(@Reference Appliance appliance) {
+  public ExplainCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

@@ -6,11 +6,11 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
@@ -33,11 +33,11 @@ import sh.crit.e2d.spi.notice.Triage;
     arguments = "[NODE]",
     flags = "--all: checks every member of the cluster")
 public final class HealthCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
   private final Optional<Nodes> nodes;
 
   @Activate
-  public HealthCommand(@Reference Appliance appliance, @Reference Optional<Nodes> nodes) {
+  public HealthCommand(@Reference NodeService appliance, @Reference Optional<Nodes> nodes) {
     this.appliance = appliance;
     this.nodes = nodes;
   }
@@ -45,7 +45,8 @@ public final class HealthCommand implements Command {
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
     if (!call.has("--all") && call.argument().isEmpty()) {
-      return new CommandResult<>(appliance.health(), HealthCommand::text, HealthView::healthy);
+      return new CommandResult<>(
+          appliance.healthChecks(), HealthCommand::text, HealthChecksView::healthy);
     }
     if (!(appliance instanceof ClusterManager)) {
       throw call.refused(CompanionView.REFUSAL + "; it knows no other nodes");
@@ -62,13 +63,13 @@ public final class HealthCommand implements Command {
             NodeHealthView::healthy);
   }
 
-  public static String text(HealthView health, TextLayout screen) {
+  public static String text(HealthChecksView health, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.line(
         tone(health.healthy(), health.sickness()), verdict(health.healthy(), health.sickness()));
     StatusText.assessment(page, health.assessment());
     TextTable table = new TextTable(List.of("CHECK", "RESULT", "DETAIL"));
-    for (HealthView.Check check : health.checks()) {
+    for (HealthChecksView.Check check : health.checks()) {
       table.row(tone(check), check.name(), result(check), detail(check));
     }
     return health.checks().isEmpty() ? page.text() : page.gap().table(table).text();
@@ -83,7 +84,7 @@ public final class HealthCommand implements Command {
       if (nodes.size() == 1 || !node.assessment().condition().equals(Triage.HEALTHY)) {
         StatusText.assessment(page, node.assessment());
       }
-      for (HealthView.Check check : node.checks()) {
+      for (HealthChecksView.Check check : node.checks()) {
         table.row(tone(check), node.node(), check.name(), result(check), detail(check));
       }
     }
@@ -112,15 +113,15 @@ public final class HealthCommand implements Command {
     return sickness.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
   }
 
-  private static TextStyle tone(HealthView.Check check) {
+  private static TextStyle tone(HealthChecksView.Check check) {
     return check.passed() ? TextStyle.PLAIN : TextStyle.BAD;
   }
 
-  private static String detail(HealthView.Check check) {
+  private static String detail(HealthChecksView.Check check) {
     return HumanText.withoutFractions(check.detail());
   }
 
-  private static String result(HealthView.Check check) {
+  private static String result(HealthChecksView.Check check) {
     return check.passed() ? "passed" : "failed";
   }
 }

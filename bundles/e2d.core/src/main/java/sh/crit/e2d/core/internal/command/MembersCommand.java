@@ -8,9 +8,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -33,10 +33,10 @@ public final class MembersCommand implements Command {
       List.of(
           "NAME", "ID", "ROLE", "STATUS", "REVISION", "DB SIZE", "PEER URL", "CLIENT URL", "ZONE");
 
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public MembersCommand(@Reference Appliance appliance) {
+  public MembersCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

@@ -7,8 +7,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.OrderView;
@@ -113,7 +113,7 @@ public final class OrderCommand implements Command {
   static final String NO_NODES =
       "the other nodes cannot be asked: gossip has not started yet or is stopping; try again soon";
 
-  private final Appliance appliance;
+  private final NodeService appliance;
   private final Optional<Nodes> nodes;
 
   @Activate

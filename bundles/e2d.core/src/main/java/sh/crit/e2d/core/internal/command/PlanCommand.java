@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.command;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -21,10 +21,10 @@ import sh.crit.e2d.spi.command.TextStyle;
     summary = "shows what the node would do next, and why",
     section = Section.STATE)
 public final class PlanCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public PlanCommand(@Reference Appliance appliance) {
+  public PlanCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

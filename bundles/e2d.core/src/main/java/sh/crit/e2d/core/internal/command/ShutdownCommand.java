@@ -4,8 +4,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -22,10 +22,10 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     required = "--yes",
     shellOnly = true)
 public final class ShutdownCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public ShutdownCommand(@Reference Appliance appliance) {
+  public ShutdownCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

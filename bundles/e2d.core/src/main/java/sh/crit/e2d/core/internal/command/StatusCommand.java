@@ -9,9 +9,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -24,13 +24,13 @@ import sh.crit.e2d.spi.etcd.EtcdProcess;
 @Component
 @CommandSpec(name = "status", summary = "shows the state of the node", section = Section.STATE)
 public final class StatusCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
   private final Optional<Snapshots> snapshots;
   private final Optional<EtcdProcess> etcd;
 
   @Activate
   public StatusCommand(
-      @Reference Appliance appliance,
+      @Reference NodeService appliance,
       @Reference Optional<Snapshots> snapshots,
       @Reference Optional<EtcdProcess> etcd) {
     this.appliance = appliance;
@@ -41,7 +41,7 @@ public final class StatusCommand implements Command {
   @Override
   public CommandResult<?> run(Call call) {
     return new CommandResult<>(
-        appliance.status(),
+        appliance.nodeStatus(),
         (view, screen) ->
             StatusText.of(
                 view,

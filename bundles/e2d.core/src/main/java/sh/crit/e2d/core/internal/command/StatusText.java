@@ -13,10 +13,10 @@ import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.api.service.NodeStatusView.SnapshotView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.api.service.StatusView.SnapshotView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.spi.command.TextBuilder;
@@ -42,7 +42,7 @@ public final class StatusText {
    * @param bundled whether e2d comes with an etcd of a minor version, such as 3.6
    */
   public static String of(
-      StatusView view,
+      NodeStatusView view,
       String backupCluster,
       String backupProblem,
       Supplier<String> storedUntil,
@@ -97,12 +97,12 @@ public final class StatusText {
 
   private static void stored(
       TextBuilder page,
-      StatusView view,
+      NodeStatusView view,
       String backupCluster,
       String backupProblem,
       Supplier<String> storedUntil,
       TextLayout screen) {
-    if (view.backups() == StatusView.BackupHealth.NOT_CONFIGURED) {
+    if (view.backups() == NodeStatusView.BackupHealth.NOT_CONFIGURED) {
       page.field("last backup", TextStyle.WARN, "none: no backups are configured");
       return;
     }
@@ -133,7 +133,7 @@ public final class StatusText {
     }
   }
 
-  private static void own(TextBuilder page, StatusView view, Predicate<String> bundled) {
+  private static void own(TextBuilder page, NodeStatusView view, Predicate<String> bundled) {
     page.field("etcd", etcd(view, bundled));
     page.field("peer URL", view.peerUrl());
     page.field("client URL", view.clientUrl());
@@ -141,7 +141,7 @@ public final class StatusText {
     page.field("gossip peers", present(view));
   }
 
-  private static void companion(TextBuilder page, StatusView view, CompanionView part) {
+  private static void companion(TextBuilder page, NodeStatusView view, CompanionView part) {
     page.field(
         "etcd", view.clientUrl().isEmpty() ? "" : view.etcdVersion() + " at " + view.clientUrl());
     page.field(
@@ -150,7 +150,7 @@ public final class StatusText {
   }
 
   /** The most urgent ailment comes before its consequences, but after a lost quorum. */
-  private static void problem(TextBuilder page, StatusView view, Ailment first) {
+  private static void problem(TextBuilder page, NodeStatusView view, Ailment first) {
     boolean quorum = !view.members().isEmpty();
     TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
     boolean unknown = view.has(WaitingState.UNANSWERED.code());
@@ -159,14 +159,14 @@ public final class StatusText {
     page.field("remedy", first.remedy());
   }
 
-  private static String present(StatusView view) {
+  private static String present(NodeStatusView view) {
     return view.present().stream()
         .map(name -> view.paused().contains(name) ? name + " (paused)" : name)
         .collect(Collectors.joining(" "));
   }
 
   /** For people, "degraded" always means that clients can write. The state in JSON does not. */
-  private static String state(StatusView view, Assessment assessment) {
+  private static String state(NodeStatusView view, Assessment assessment) {
     String word =
         switch (view.state()) {
           case DEGRADED -> assessment.condition();
@@ -176,7 +176,7 @@ public final class StatusText {
     return word.toLowerCase(Locale.ROOT) + (view.reason().isEmpty() ? "" : ": " + view.reason());
   }
 
-  private static TextStyle tone(StatusView view) {
+  private static TextStyle tone(NodeStatusView view) {
     return switch (view.state()) {
       case RUNNING -> TextStyle.GOOD;
       case DEGRADED, REFUSED -> TextStyle.BAD;
@@ -184,7 +184,7 @@ public final class StatusText {
     };
   }
 
-  private static String cluster(StatusView view) {
+  private static String cluster(NodeStatusView view) {
     List<String> parts = new ArrayList<>();
     parts.add(view.clusterId().isEmpty() ? "none known yet" : view.clusterId());
     int listed = view.members().size();
@@ -206,7 +206,7 @@ public final class StatusText {
     return String.join(", ", parts);
   }
 
-  private static String etcd(StatusView view, Predicate<String> bundled) {
+  private static String etcd(NodeStatusView view, Predicate<String> bundled) {
     String version = view.etcdVersion().isEmpty() ? "version unknown" : view.etcdVersion();
     String process = view.etcdPid() == 0 ? "not running" : "pid " + view.etcdPid();
     return version + ", " + process + (view.etcdPid() == 0 ? "" : support(version, bundled));
@@ -223,14 +223,14 @@ public final class StatusText {
         : "";
   }
 
-  private static String gossip(StatusView view) {
+  private static String gossip(NodeStatusView view) {
     return view.gossip().isEmpty()
         ? ""
         : view.gossip() + (view.gossipSecured() ? " (encrypted)" : " (not encrypted)");
   }
 
   /** Problems of certificates are among the warnings. */
-  private static String certificates(StatusView view, TextLayout screen) {
+  private static String certificates(NodeStatusView view, TextLayout screen) {
     return view.certificates().stream()
         .map(c ->
             c.use()

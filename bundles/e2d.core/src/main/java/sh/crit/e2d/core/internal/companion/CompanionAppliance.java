@@ -16,12 +16,13 @@ import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
@@ -29,7 +30,6 @@ import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.order.Confirmations;
@@ -53,7 +53,7 @@ import sh.crit.e2d.spi.order.Undeletions;
  * <p>It sees only what etcd tells its clients: members that are silent, far behind or cut off,
  * alarms and the quota.
  */
-public final class CompanionAppliance implements Appliance {
+public final class CompanionAppliance implements NodeService {
 
   private final Setup setup;
   private final ClusterTracker tracker;
@@ -131,11 +131,11 @@ public final class CompanionAppliance implements Appliance {
 
   /** Tells the last round, and asks nobody. */
   @Override
-  public StatusView status() {
+  public NodeStatusView nodeStatus() {
     Round last = round;
     ClusterView view = last.view();
     List<Notice> warnings = warnings(last);
-    return new StatusView(
+    return new NodeStatusView(
             setup.name(),
             view.state(),
             view.reason(),
@@ -211,12 +211,12 @@ public final class CompanionAppliance implements Appliance {
   }
 
   @Override
-  public HealthView health() {
-    StatusView status = status();
+  public HealthChecksView healthChecks() {
+    NodeStatusView status = nodeStatus();
     boolean quorum = status.state() == NodeStatus.RUNNING;
-    List<HealthView.Check> checks = new ArrayList<>();
+    List<HealthChecksView.Check> checks = new ArrayList<>();
     checks.add(
-        new HealthView.Check(
+        new HealthChecksView.Check(
             "quorum",
             quorum,
             quorum ? "linearizable read at " + status.clientUrl() : status.reason()));
@@ -227,8 +227,11 @@ public final class CompanionAppliance implements Appliance {
     checks.add(HealthReport.ailments(status));
     HealthReport.certificates(status.certificates()).ifPresent(checks::add);
     backups.health().ifPresent(checks::add);
-    return new HealthView(
-        checks.stream().allMatch(HealthView.Check::passed), checks, "", Triage.assess(status));
+    return new HealthChecksView(
+        checks.stream().allMatch(HealthChecksView.Check::passed),
+        checks,
+        "",
+        Triage.assess(status));
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class Confirmations {
     return new OrderView(commandLine, true, "", log.record(commandLine, action));
   }
 
-  /** Like {@link sh.crit.e2d.api.service.Appliance#pastOrders}. */
+  /** Like {@link sh.crit.e2d.api.service.NodeService#pastOrders}. */
   public List<PastOrderView> past() {
     return log.newestFirst();
   }

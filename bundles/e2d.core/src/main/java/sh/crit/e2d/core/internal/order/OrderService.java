@@ -156,12 +156,12 @@ public final class OrderService {
     return restore.prepare(order.backup());
   }
 
-  /** Like {@link sh.crit.e2d.api.service.Appliance#newerBackups}. */
+  /** Like {@link sh.crit.e2d.api.service.NodeService#newerBackups}. */
   public List<String> newerBackups(String backup) throws E2dException {
     return restore.newerBackups(backup);
   }
 
-  /** Like {@link sh.crit.e2d.api.service.Appliance#order}. */
+  /** Like {@link sh.crit.e2d.api.service.NodeService#order}. */
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
     PreparedOrder prepared =
         order.kind() == Order.Kind.RECOVER
@@ -180,7 +180,7 @@ public final class OrderService {
     return new PreparedOrder(plan.basis(), effects, plan.action(), plan.grave());
   }
 
-  /** Like {@link sh.crit.e2d.api.service.Appliance#pastOrders}. */
+  /** Like {@link sh.crit.e2d.api.service.NodeService#pastOrders}. */
   public List<PastOrderView> past() {
     return confirmations.past();
   }

@@ -13,9 +13,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.common.text.HumanText;
@@ -36,7 +36,7 @@ public final class ClusterNodes implements Nodes {
   /** A node without a quorum waits for several of its own timeouts, one after the other. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(20);
 
-  private final Appliance appliance;
+  private final NodeService appliance;
   private final Questions questions;
   private final Supplier<KnownNodes> knownNodes;
   private final RollingRestart restart;
@@ -45,17 +45,17 @@ public final class ClusterNodes implements Nodes {
   /** Starts to answer other nodes. */
   @Activate
   public ClusterNodes(
-      @Reference Appliance appliance, @Reference Gossip gossip, @Reference Questions questions) {
+      @Reference NodeService appliance, @Reference Gossip gossip, @Reference Questions questions) {
     this(appliance, gossip, questions, System::nanoTime);
   }
 
   /**
    * @param clock the clock that dates sightings, in nanoseconds
    */
-  ClusterNodes(Appliance appliance, Gossip gossip, Questions questions, LongSupplier clock) {
+  ClusterNodes(NodeService appliance, Gossip gossip, Questions questions, LongSupplier clock) {
     this.appliance = appliance;
     this.questions = questions;
-    this.knownNodes = () -> new KnownNodes(appliance.status(), gossip.sightings(), clock);
+    this.knownNodes = () -> new KnownNodes(appliance.nodeStatus(), gossip.sightings(), clock);
     this.restart = new RollingRestart(appliance, questions, knownNodes, this::health);
     this.answering =
         List.of(
@@ -72,7 +72,7 @@ public final class ClusterNodes implements Nodes {
 
   /** This node's health in the form sent to others. Later versions may only add fields. */
   String ownHealth() {
-    return Gsons.UNESCAPED.toJson(appliance.health());
+    return Gsons.UNESCAPED.toJson(appliance.healthChecks());
   }
 
   /** All nodes check themselves at the same time. */
@@ -92,7 +92,7 @@ public final class ClusterNodes implements Nodes {
   }
 
   private NodeHealthView own() {
-    return NodeHealthView.of(appliance.localStatus().node(), appliance.health());
+    return NodeHealthView.of(appliance.localStatus().node(), appliance.healthChecks());
   }
 
   private CompletableFuture<NodeHealthView> askHealth(KnownNodes.Node node) {
@@ -117,9 +117,9 @@ public final class ClusterNodes implements Nodes {
   }
 
   /** Parses a node's health. Empty when the text is something else or incomplete. */
-  private static Optional<HealthView> parse(String text) {
+  private static Optional<HealthChecksView> parse(String text) {
     try {
-      return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, HealthView.class))
+      return Optional.ofNullable(Gsons.UNESCAPED.fromJson(text, HealthChecksView.class))
           .filter(health ->
               health.checks().stream().allMatch(c -> c.name() != null && c.detail() != null));
     } catch (RuntimeException e) {

@@ -28,8 +28,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
@@ -81,7 +82,7 @@ public final class CompanionComponent {
   private final Loop maintenance = new Loop("defragmentation", Loop.LASTING, LOG::error);
   private final CompanionAppliance appliance;
   private Thread maintaining;
-  private ServiceRegistration<Appliance> service;
+  private ServiceRegistration<?> service;
   private String logged = "";
 
   /** The configuration of a companion in Config Admin. */
@@ -171,7 +172,8 @@ public final class CompanionComponent {
             maintenancePause(),
             CompanionComponent::maintenancePause,
             appliance::maintain);
-    service = context.registerService(Appliance.class, appliance, null);
+    String[] types = {Appliance.class.getName(), NodeService.class.getName()};
+    service = context.registerService(types, appliance, null);
   }
 
   private List<WarningSource> warningSources() {
@@ -197,7 +199,7 @@ public final class CompanionComponent {
 
   private void look() {
     appliance.look();
-    StatusView status = appliance.status();
+    NodeStatusView status = appliance.nodeStatus();
     missingEtcd = missingEtcd(status.etcdVersion());
     String line =
         status.state() == NodeStatus.RUNNING

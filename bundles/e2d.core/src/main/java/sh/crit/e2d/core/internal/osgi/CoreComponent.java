@@ -20,6 +20,7 @@ import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClusterManager;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
@@ -181,7 +182,9 @@ public final class CoreComponent {
   /** Called after the services that are present have been bound. */
   @Activate
   void register() {
-    String[] types = {Appliance.class.getName(), ClusterManager.class.getName()};
+    String[] types = {
+      Appliance.class.getName(), NodeService.class.getName(), ClusterManager.class.getName()
+    };
     appliance = context.registerService(types, core.appliance(), null);
   }
 

@@ -13,14 +13,14 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 
 /** The known nodes: the members of the cluster, and all others heard lately. */
 final class KnownNodes {
   /** Peers are heard every second. One that has been silent for this long may be gone for good. */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
-  private final StatusView status;
+  private final NodeStatusView status;
   private final List<PeerSighting> sightings;
   private final long now;
 
@@ -40,7 +40,7 @@ final class KnownNodes {
    * @param status this node's status
    * @param clock the clock that dates sightings, in nanoseconds
    */
-  KnownNodes(StatusView status, List<PeerSighting> sightings, LongSupplier clock) {
+  KnownNodes(NodeStatusView status, List<PeerSighting> sightings, LongSupplier clock) {
     this.status = status;
     this.sightings = sightings;
     this.now = clock.getAsLong();

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.spi.gossip.Questions;
 import sh.crit.e2d.spi.gossip.Questions.Outcome;
@@ -29,7 +29,7 @@ final class RollingRestart {
   /** The other node gives up when it makes no progress, and the question ends if that node does. */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
-  private final Appliance appliance;
+  private final NodeService appliance;
   private final Questions questions;
   private final Supplier<KnownNodes> knownNodes;
   private final Supplier<List<NodeHealthView>> health;
@@ -38,7 +38,7 @@ final class RollingRestart {
    * @param health asks all nodes for their current health
    */
   RollingRestart(
-      Appliance appliance,
+      NodeService appliance,
       Questions questions,
       Supplier<KnownNodes> knownNodes,
       Supplier<List<NodeHealthView>> health) {

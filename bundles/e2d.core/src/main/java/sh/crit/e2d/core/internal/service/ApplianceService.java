@@ -21,8 +21,9 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
@@ -32,7 +33,6 @@ import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
@@ -136,7 +136,7 @@ public final class ApplianceService implements ClusterManager {
   }
 
   @Override
-  public StatusView status() {
+  public NodeStatusView nodeStatus() {
     return engine
         .snapshot()
         .map(this::status)
@@ -149,7 +149,7 @@ public final class ApplianceService implements ClusterManager {
    * The engine's reading may be older than a restart of the members. So this machine's network is
    * blamed only if a quorum answers now, and its members still do not.
    */
-  private StatusView status(EngineState snapshot) {
+  private NodeStatusView status(EngineState snapshot) {
     List<MemberView> listed = listed(snapshot);
     EtcdProcessState etcd = parts.process().state();
     boolean restarts =
@@ -168,7 +168,7 @@ public final class ApplianceService implements ClusterManager {
         .orElseGet(() -> diagnosed(snapshot, listed, false));
   }
 
-  private StatusView diagnosed(EngineState snapshot, List<MemberView> listed, boolean cutOff) {
+  private NodeStatusView diagnosed(EngineState snapshot, List<MemberView> listed, boolean cutOff) {
     List<Ailment> ailments = ailments();
     return status
         .of(snapshot, described(snapshot, listed, ailments), cutOff, stopping)
@@ -176,7 +176,7 @@ public final class ApplianceService implements ClusterManager {
   }
 
   @Override
-  public StatusView localStatus() {
+  public NodeStatusView localStatus() {
     return engine
         .snapshot()
         .map(snapshot -> status.local(snapshot, stopping))
@@ -304,8 +304,8 @@ public final class ApplianceService implements ClusterManager {
   }
 
   @Override
-  public HealthView health() {
-    return health.of(status(), engine.snapshot().map(this::standing));
+  public HealthChecksView healthChecks() {
+    return health.of(nodeStatus(), engine.snapshot().map(this::standing));
   }
 
   @Override

@@ -5,10 +5,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
+import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.api.service.NodeStatusView.BackupHealth;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.api.service.StatusView.BackupHealth;
 
 /** Describes the state of the backups for status and health. */
 public final class BackupReport {
@@ -23,13 +23,13 @@ public final class BackupReport {
     this.snapshots = snapshots;
   }
 
-  public Optional<StatusView.SnapshotView> newest() {
+  public Optional<NodeStatusView.SnapshotView> newest() {
     return snapshots
         .get()
         .map(Snapshots::state)
         .map(Snapshots.State::newest)
         .map(b ->
-            new StatusView.SnapshotView(
+            new NodeStatusView.SnapshotView(
                 b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
   }
 
@@ -65,7 +65,7 @@ public final class BackupReport {
   }
 
   /** Empty where no backups are configured, because then there is nothing to check. */
-  public Optional<HealthView.Check> health() {
+  public Optional<HealthChecksView.Check> health() {
     if (!configured.getAsBoolean()) {
       return Optional.empty();
     }
@@ -76,7 +76,7 @@ public final class BackupReport {
             .orElse("snapshot.file is configured, but no active bundle takes backups");
     boolean passed = problem.isEmpty();
     return Optional.of(
-        new HealthView.Check(
+        new HealthChecksView.Check(
             "backup", passed, passed ? newest(state.map(Snapshots.State::newest)) : problem));
   }
 

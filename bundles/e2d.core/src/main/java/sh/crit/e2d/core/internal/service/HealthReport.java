@@ -13,8 +13,8 @@ import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.HealthView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.HealthChecksView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.spi.gossip.Gossip;
@@ -60,11 +60,11 @@ public final class HealthReport {
    */
   record PeerRelations(List<String> notices, Optional<String> address) {}
 
-  HealthView of(StatusView status, Optional<PeerRelations> standing) {
-    List<HealthView.Check> checks = new ArrayList<>();
+  HealthChecksView of(NodeStatusView status, Optional<PeerRelations> standing) {
+    List<HealthChecksView.Check> checks = new ArrayList<>();
     checks.add(process());
     checks.add(flags());
-    HealthView.Check quorum = quorum();
+    HealthChecksView.Check quorum = quorum();
     checks.add(quorum);
     checks.add(member(status));
     checks.add(gossip(status));
@@ -80,8 +80,8 @@ public final class HealthReport {
     backups.health().ifPresent(checks::add);
     String sickness =
         status.ownAilment().filter(own -> own.cause().impairs()).map(Ailment::summary).orElse("");
-    return new HealthView(
-        checks.stream().allMatch(HealthView.Check::passed),
+    return new HealthChecksView(
+        checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
         sickness,
         quorum.passed() ? Triage.assess(status) : Triage.assessAfterFailedRead(status));
@@ -91,35 +91,35 @@ public final class HealthReport {
    * Names all ailments of the cluster. Supervisors restart a node that fails a check, so slowness,
    * warnings and the ailments of other members pass.
    */
-  public static HealthView.Check ailments(StatusView status) {
+  public static HealthChecksView.Check ailments(NodeStatusView status) {
     List<String> all = status.ailments().stream().map(Ailment::summary).toList();
-    return new HealthView.Check(
+    return new HealthChecksView.Check(
         "ailments",
         status.ownAilment().filter(own -> DISABLING.contains(own.cause())).isEmpty(),
         all.isEmpty() ? "no member reports a health problem" : String.join("; ", all));
   }
 
-  private HealthView.Check process() {
+  private HealthChecksView.Check process() {
     EtcdProcessState state = parts.process().state();
-    return new HealthView.Check(
+    return new HealthChecksView.Check(
         "etcd-process",
         state.running(),
         state.running() ? "pid " + state.pid() : "the local etcd is stopped");
   }
 
   /** Passes, because all nodes may share the file, and no restart by a supervisor mends that. */
-  private HealthView.Check flags() {
-    return new HealthView.Check(
+  private HealthChecksView.Check flags() {
+    return new HealthChecksView.Check(
         "etcd-flags",
         true,
         parts.process().program().refusedFlags().orElse("etcd accepts all flags"));
   }
 
   /** Asks only the local etcd, because this check is about this node. */
-  private HealthView.Check quorum() {
+  private HealthChecksView.Check quorum() {
     try {
       ClusterReading reading = parts.cluster().read(List.of(clientUrl.get()), DEADLINE);
-      return new HealthView.Check(
+      return new HealthChecksView.Check(
           "quorum",
           true,
           "linearizable read of cluster "
@@ -127,58 +127,59 @@ public final class HealthReport {
               + " at revision "
               + reading.revision());
     } catch (E2dException e) {
-      return new HealthView.Check("quorum", false, e.getMessage());
+      return new HealthChecksView.Check("quorum", false, e.getMessage());
     }
   }
 
-  private static HealthView.Check member(StatusView status) {
-    return new HealthView.Check("member", status.state() == NodeStatus.RUNNING, status.reason());
+  private static HealthChecksView.Check member(NodeStatusView status) {
+    return new HealthChecksView.Check(
+        "member", status.state() == NodeStatus.RUNNING, status.reason());
   }
 
   /** A pause is intended, so it is shown but does not make a node unhealthy. */
-  private static List<HealthView.Check> of(PeerRelations standing, boolean unlisted) {
+  private static List<HealthChecksView.Check> of(PeerRelations standing, boolean unlisted) {
     Optional<String> address = standing.address();
     List<String> notices = standing.notices();
     return List.of(
-        new HealthView.Check(
+        new HealthChecksView.Check(
             "address",
             address.isEmpty(),
             address.orElse(
                 unlisted ? "no member list to compare with" : "matches the member list")),
-        new HealthView.Check(
+        new HealthChecksView.Check(
             "stance",
             true,
             notices.isEmpty() ? "no maintenance mode is set" : String.join("; ", notices)));
   }
 
-  private HealthView.Check files() {
+  private HealthChecksView.Check files() {
     List<String> lost = lostFiles.get();
-    return new HealthView.Check(
+    return new HealthChecksView.Check(
         "files",
         lost.isEmpty(),
         lost.isEmpty() ? "no data file was deleted while in use" : String.join("; ", lost));
   }
 
-  public static HealthView.Check disk(StatusView status) {
+  public static HealthChecksView.Check disk(NodeStatusView status) {
     List<String> full =
         status.warnings().stream().filter(line -> line.startsWith(DiskReserve.WARNING)).toList();
-    return new HealthView.Check(
+    return new HealthChecksView.Check(
         "disk",
         full.isEmpty(),
         full.isEmpty() ? "no shortage of free space detected" : String.join("; ", full));
   }
 
   /** Passes, because the restart by a supervisor would lose the very change that it tells of. */
-  public static Optional<HealthView.Check> settings(StatusView status) {
+  public static Optional<HealthChecksView.Check> settings(NodeStatusView status) {
     return status.warnings().stream()
         .filter(line -> line.startsWith(EffectiveConfiguration.UNSAVED))
         .findFirst()
-        .map(line -> new HealthView.Check("settings", true, "warning: " + line));
+        .map(line -> new HealthChecksView.Check("settings", true, "warning: " + line));
   }
 
-  public static HealthView.Check loops() {
+  public static HealthChecksView.Check loops() {
     List<String> problems = Loop.problems();
-    return new HealthView.Check(
+    return new HealthChecksView.Check(
         "loops",
         problems.isEmpty(),
         problems.isEmpty()
@@ -186,8 +187,8 @@ public final class HealthReport {
             : String.join("; ", problems));
   }
 
-  public static HealthView.Check alarms(List<String> raised) {
-    return new HealthView.Check(
+  public static HealthChecksView.Check alarms(List<String> raised) {
+    return new HealthChecksView.Check(
         "alarms",
         raised.isEmpty(),
         raised.isEmpty() ? "no etcd alarm is known" : String.join("; ", raised));
@@ -197,7 +198,7 @@ public final class HealthReport {
    * Certificates that must be renewed soon are warnings in the status. Only unusable ones make the
    * node unhealthy.
    */
-  public static Optional<HealthView.Check> certificates(List<CertificateView> all) {
+  public static Optional<HealthChecksView.Check> certificates(List<CertificateView> all) {
     if (all.isEmpty()) {
       return Optional.empty();
     }
@@ -205,7 +206,7 @@ public final class HealthReport {
         all.stream().filter(c -> !c.usable()).map(c -> c.file() + " " + c.problem()).toList();
     String until = all.stream().map(CertificateView::notAfter).min(String::compareTo).orElse("");
     return Optional.of(
-        new HealthView.Check(
+        new HealthChecksView.Check(
             "certificates",
             useless.isEmpty(),
             useless.isEmpty() ? "valid at least until " + until : String.join("; ", useless)));
@@ -215,11 +216,11 @@ public final class HealthReport {
    * Rejected connections of unknown nodes are warnings in the status. They do not make this node
    * unhealthy.
    */
-  private HealthView.Check gossip(StatusView status) {
+  private HealthChecksView.Check gossip(NodeStatusView status) {
     Gossip.State state = parts.gossip().state();
     boolean alone = status.requiredClusterSize() > 1 && status.present().size() <= 1;
     String joined = alone ? "joined, but no other node is reachable" : "joined";
     String without = state.problem().isEmpty() ? "not joined yet" : state.problem();
-    return new HealthView.Check("gossip", state.joined(), state.joined() ? joined : without);
+    return new HealthChecksView.Check("gossip", state.joined(), state.joined() ? joined : without);
   }
 }

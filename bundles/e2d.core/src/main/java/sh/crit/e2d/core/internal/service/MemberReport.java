@@ -57,7 +57,7 @@ public final class MemberReport {
         .map(member ->
             named(member.name(), ailments)
                 .or(() -> named("", ailments))
-                .map(member::with)
+                .map(problem -> problem.appliedTo(member))
                 .orElse(member))
         .toList();
   }

@@ -19,8 +19,8 @@ import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.ClusterSpec;
@@ -69,17 +69,18 @@ final class StatusReport {
    * @param cutOff whether the cluster was just seen to have a quorum of members that do not answer
    *     this node
    */
-  StatusView of(EngineState snapshot, List<MemberView> members, boolean cutOff, boolean stopping) {
+  NodeStatusView of(
+      EngineState snapshot, List<MemberView> members, boolean cutOff, boolean stopping) {
     List<Notice> alarms = new Alarms(parts, engine.config().clientUrl()).raised();
     return view(snapshot, members, cutOff, stopping, alarms);
   }
 
   /** Asks no etcd. */
-  StatusView local(EngineState snapshot, boolean stopping) {
+  NodeStatusView local(EngineState snapshot, boolean stopping) {
     return view(snapshot, List.of(), false, stopping, List.of());
   }
 
-  private StatusView view(
+  private NodeStatusView view(
       EngineState snapshot,
       List<MemberView> members,
       boolean cutOff,
@@ -89,7 +90,7 @@ final class StatusReport {
     AdminStates adminStates = adminStates(snapshot);
     List<Notice> waits = waits(decision, adminStates);
     List<Notice> warnings = warnings(snapshot, adminStates, members, cutOff, alarms);
-    return new StatusView(
+    return new NodeStatusView(
             snapshot.seen().self().name(),
             stopping ? NodeStatus.STOPPING : decision.status(),
             stopping ? "shutting down" : decision.reason(),
@@ -124,7 +125,7 @@ final class StatusReport {
   }
 
   /** Before the first decision. */
-  StatusView starting() {
+  NodeStatusView starting() {
     String problem = engine.startProblem();
     if (problem.isEmpty()) {
       return undecided(
@@ -140,9 +141,9 @@ final class StatusReport {
         : undecided(NodeStatus.STARTING, problem, WaitingState.RETRY.of(problem).as(Notice::new));
   }
 
-  private StatusView undecided(NodeStatus state, String reason, Notice awaited) {
+  private NodeStatusView undecided(NodeStatus state, String reason, Notice awaited) {
     List<Notice> warnings = warnings(List.of(), List.of());
-    return new StatusView(
+    return new NodeStatusView(
             engine.config().name(),
             state,
             reason,

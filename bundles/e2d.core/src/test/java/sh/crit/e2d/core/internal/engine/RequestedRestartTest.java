@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
@@ -69,13 +69,13 @@ class RequestedRestartTest {
         Optional.of(
             BenchEtcds.cluster(BenchEtcds.voter(1), BenchEtcds.voter(2), BenchEtcds.voter(3)));
     Engine engine = healthyMember();
-    Appliance service = bench.service(engine);
+    NodeService service = bench.service(engine);
     bench.scheduler.pass(Duration.ofSeconds(20));
     List<String> meanwhile = new ArrayList<>();
 
     var _ = engine.perform(new Step.RestartEtcd("", Observations.CLIENT_URL, false, true));
     engine.wake();
-    bench.scheduler.execute(() -> meanwhile.addAll(service.status().warnings()));
+    bench.scheduler.execute(() -> meanwhile.addAll(service.nodeStatus().warnings()));
     bench.scheduler.run();
 
     String warnings = meanwhile.toString();

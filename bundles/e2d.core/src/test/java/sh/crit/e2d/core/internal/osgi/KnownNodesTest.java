@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
 
@@ -35,8 +35,8 @@ class KnownNodesTest {
   }
 
   /** Node n1's knowledge of a cluster. */
-  static StatusView status(String leader, MemberView... members) {
-    return new StatusView(
+  static NodeStatusView status(String leader, MemberView... members) {
+    return new NodeStatusView(
         "n1",
         NodeStatus.RUNNING,
         "",

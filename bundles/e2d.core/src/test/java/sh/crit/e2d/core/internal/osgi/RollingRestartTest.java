@@ -17,8 +17,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.core.internal.HandScheduler;
@@ -51,11 +51,11 @@ class RollingRestartTest {
   }
 
   /** An appliance that accepts one order. */
-  private Appliance appliance() {
-    return (Appliance)
+  private NodeService appliance() {
+    return (NodeService)
         Proxy.newProxyInstance(
-            Appliance.class.getClassLoader(),
-            new Class<?>[] {Appliance.class},
+            NodeService.class.getClassLoader(),
+            new Class<?>[] {NodeService.class},
             (proxy, method, arguments) -> {
               assertEquals("order", method.getName());
               assertEquals(Order.Kind.RESTART, ((Order) arguments[0]).kind());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 
@@ -25,8 +25,8 @@ class AlarmsTest {
     bench.etcds.answering = Set.of(1L);
   }
 
-  private HealthView.Check check() {
-    return bench.service().health().checks().stream()
+  private HealthChecksView.Check check() {
+    return bench.service().healthChecks().checks().stream()
         .filter(c -> c.name().equals("alarms"))
         .findFirst()
         .orElseThrow();
@@ -38,10 +38,10 @@ class AlarmsTest {
         List.of(
             "memberID:1 alarm:NOSPACE ", "memberID:2 alarm:NOSPACE ", "memberID:1 alarm:CORRUPT ");
 
-    assertTrue(bench.service().status().has("alarm-nospace"));
-    assertEquals("Unavailable", bench.service().health().assessment().condition());
+    assertTrue(bench.service().nodeStatus().has("alarm-nospace"));
+    assertEquals("Unavailable", bench.service().healthChecks().assessment().condition());
     assertFalse(check().passed());
-    List<String> warnings = bench.service().status().warnings();
+    List<String> warnings = bench.service().nodeStatus().warnings();
     assertEquals(1, warnings.stream().filter(w -> w.contains("etcdctl compact")).count());
     assertEquals(1, warnings.stream().filter(w -> w.contains("etcdctl alarm disarm")).count());
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
@@ -29,7 +29,7 @@ class ChecksPageTest {
 
     String checks = page.substring(page.indexOf("\n## Checks"), page.indexOf("\n## Metrics"));
     assertEquals(
-        bench.service().health().checks().stream().map(HealthView.Check::name).toList(),
+        bench.service().healthChecks().checks().stream().map(HealthChecksView.Check::name).toList(),
         CHECK.matcher(checks).results().map(row -> row.group(1)).toList());
   }
 }

@@ -14,7 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.brain.NodeState;
@@ -62,15 +62,15 @@ class HeldNodesTest {
     return bench.service().members().stream().map(MemberView::stance).toList();
   }
 
-  private HealthView.Check check(String name) {
-    return bench.service().health().checks().stream()
+  private HealthChecksView.Check check(String name) {
+    return bench.service().healthChecks().checks().stream()
         .filter(c -> c.name().equals(name))
         .findFirst()
         .orElseThrow();
   }
 
   private List<String> warnings(String part) {
-    return bench.service().status().warnings().stream().filter(w -> w.contains(part)).toList();
+    return bench.service().nodeStatus().warnings().stream().filter(w -> w.contains(part)).toList();
   }
 
   @Test
@@ -84,7 +84,7 @@ class HeldNodesTest {
     heard(3, Duration.ofSeconds(10), Optional.empty());
     bench.observeAgain();
 
-    var status = service.status();
+    var status = service.nodeStatus();
     assertEquals(
         List.of("e2d on n2 is unreachable"),
         status.codedWarnings().stream()
@@ -130,7 +130,7 @@ class HeldNodesTest {
     ApplianceService service = bench.service();
     bench.scheduler.pass(Duration.ofSeconds(20));
     change.run();
-    return service.status().warnings();
+    return service.nodeStatus().warnings();
   }
 
   @Test
@@ -158,7 +158,7 @@ class HeldNodesTest {
     assertEquals(
         List.of(Optional.of(Stance.ACTIVE), Optional.of(Stance.PAUSED), Optional.of(Stance.LEFT)),
         members());
-    assertEquals(List.of("n2"), bench.service().status().paused());
+    assertEquals(List.of("n2"), bench.service().nodeStatus().paused());
     assertEquals(
         List.of(
             "node n2 at 10.0.0.2:7980 is paused; use e2d resume there to return to normal operation"),
@@ -167,7 +167,7 @@ class HeldNodesTest {
         List.of(
             "node n3 at 10.0.0.3:7980 was asked to leave; use e2d resume there to return to normal operation"),
         warnings("leave"));
-    HealthView.Check stance = check("stance");
+    HealthChecksView.Check stance = check("stance");
     assertTrue(stance.passed());
     assertTrue(stance.detail().contains("node n2 at 10.0.0.2:7980 is paused"), stance.detail());
   }
@@ -178,7 +178,7 @@ class HeldNodesTest {
     heard(2, NOW, Optional.of(Stance.ACTIVE));
 
     assertEquals(Optional.of(Stance.PAUSED), members().get(0));
-    assertEquals(List.of("n1"), bench.service().status().paused());
+    assertEquals(List.of("n1"), bench.service().nodeStatus().paused());
     assertEquals(
         "this node is paused; use e2d resume to return to normal operation",
         check("stance").detail());
@@ -191,7 +191,7 @@ class HeldNodesTest {
 
     assertEquals(
         List.of(Optional.of(Stance.ACTIVE), Optional.empty(), Optional.empty()), members());
-    assertEquals(List.of(), bench.service().status().paused());
+    assertEquals(List.of(), bench.service().nodeStatus().paused());
     assertEquals("no maintenance mode is set", check("stance").detail());
   }
 
@@ -200,7 +200,7 @@ class HeldNodesTest {
     heard(2, Duration.ofSeconds(2), Optional.of(Stance.PAUSED));
     heard(2, Duration.ofSeconds(1), Optional.of(Stance.ACTIVE));
 
-    assertEquals(List.of(), bench.service().status().paused());
+    assertEquals(List.of(), bench.service().nodeStatus().paused());
   }
 
   @Test
@@ -217,8 +217,9 @@ class HeldNodesTest {
     String said =
         "this node's peer URL is http://10.0.0.1:2380, but the cluster lists its member"
             + " 1 at http://10.0.0.9:2380";
-    assertEquals(1, warnings(said).size(), () -> bench.service().status().warnings().toString());
-    HealthView.Check address = check("address");
+    assertEquals(
+        1, warnings(said).size(), () -> bench.service().nodeStatus().warnings().toString());
+    HealthChecksView.Check address = check("address");
     assertFalse(address.passed());
     assertTrue(address.detail().startsWith(said), address.detail());
 

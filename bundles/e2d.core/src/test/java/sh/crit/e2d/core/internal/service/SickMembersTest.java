@@ -43,7 +43,7 @@ class SickMembersTest {
   private Status thirdAfter(int seconds, long leader, long third) {
     bench.scheduler.pass(Duration.ofSeconds(seconds));
     bench.etcds.revisions.putAll(Map.of(1L, leader, 2L, leader, 3L, third));
-    return service.status().members().get(2).status();
+    return service.nodeStatus().members().get(2).status();
   }
 
   private static Ailment ailment(String member, Cause cause) {
@@ -58,8 +58,8 @@ class SickMembersTest {
     assertEquals(
         "n3 is more than 10 s behind the others, and lacks 1595 revisions",
         service.members().get(2).ailment());
-    assertFalse(service.status().warnings().toString().contains("not answering"));
-    assertEquals("", service.health().sickness());
+    assertFalse(service.nodeStatus().warnings().toString().contains("not answering"));
+    assertEquals("", service.healthChecks().sickness());
     assertEquals(Status.HEALTHY, thirdAfter(1, 1599, 1599));
     assertEquals(List.of(), service.ailments());
   }

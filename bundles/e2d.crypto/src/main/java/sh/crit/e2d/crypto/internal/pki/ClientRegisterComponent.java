@@ -20,10 +20,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClientCertificates;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.spi.crypto.NodeCertificates;
 import sh.crit.e2d.spi.etcd.Bytes;
@@ -58,7 +58,7 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   private final Loop loop =
       new Loop("the list of client certificates", Duration.ofMinutes(10), LOG::error);
@@ -105,7 +105,7 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
 
   @Override
   public boolean write(String json, long revision) throws E2dException {
-    StatusView status = active(appliance).status();
+    NodeStatusView status = active(appliance).nodeStatus();
     if (status.standby().filter(its -> its.role() != StandbyView.Role.PRIMARY).isPresent()) {
       throw ClientRegister.refusal(ErrorCode.REFUSED_FOR_NOW, "only the primary accepts writes");
     } else if (status.state() != NodeStatus.RUNNING) {

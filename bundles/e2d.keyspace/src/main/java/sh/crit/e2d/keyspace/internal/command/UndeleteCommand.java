@@ -5,7 +5,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.spi.command.Call;
@@ -35,10 +35,10 @@ import sh.crit.e2d.spi.command.Orders;
     },
     timeout = Wait.UNLIMITED)
 public final class UndeleteCommand implements Command {
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public UndeleteCommand(@Reference Appliance appliance) {
+  public UndeleteCommand(@Reference NodeService appliance) {
     this.appliance = appliance;
   }
 

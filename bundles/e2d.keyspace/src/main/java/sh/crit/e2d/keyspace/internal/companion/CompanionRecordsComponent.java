@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.service.Appliance;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
@@ -56,7 +56,7 @@ public final class CompanionRecordsComponent {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -104,9 +104,9 @@ public final class CompanionRecordsComponent {
 
   /** Empty while not even the cluster's ID is known. */
   private Optional<CopyKeeper.Present> present() {
-    Optional<StatusView> status =
+    Optional<NodeStatusView> status =
         Optional.ofNullable(appliance)
-            .map(Appliance::localStatus)
+            .map(NodeService::localStatus)
             .filter(it -> !it.clusterId().isEmpty());
     if (status.isEmpty()) {
       return Optional.empty();

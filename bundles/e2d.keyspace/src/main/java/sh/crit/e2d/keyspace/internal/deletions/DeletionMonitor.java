@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
@@ -64,7 +64,7 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   private final DatabaseRecords database;
   private final DeletionsFile file;
@@ -109,7 +109,7 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
 
   private boolean isStandby() {
     return Optional.ofNullable(appliance)
-        .flatMap(node -> node.status().standby())
+        .flatMap(node -> node.nodeStatus().standby())
         .filter(part -> part.role() == StandbyView.Role.STANDBY)
         .isPresent();
   }

@@ -16,11 +16,11 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
@@ -40,7 +40,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -79,15 +79,15 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   @Override
   public void end(Round round) {
     if (sampledCluster.isEmpty() || !round.continuous() || round.first() <= round.last()) {
-      sampledCluster = status().map(StatusView::clusterId).orElse("");
+      sampledCluster = status().map(NodeStatusView::clusterId).orElse("");
     }
     if (!sampledCluster.isEmpty()) {
       samples.add(sampledCluster, round.last(), round.to());
     }
   }
 
-  private Optional<StatusView> status() {
-    return Optional.ofNullable(appliance).map(Appliance::status);
+  private Optional<NodeStatusView> status() {
+    return Optional.ofNullable(appliance).map(NodeService::nodeStatus);
   }
 
   @Override
@@ -96,7 +96,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   }
 
   private PastReading reading(Consumer<String> progress) throws E2dException {
-    StatusView status = status().orElseThrow(() -> refused("e2d is starting or stopping"));
+    NodeStatusView status = status().orElseThrow(() -> refused("e2d is starting or stopping"));
     String followed =
         status
             .standby()

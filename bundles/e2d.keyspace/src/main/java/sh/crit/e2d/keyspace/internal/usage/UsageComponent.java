@@ -11,8 +11,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.KeyUsage;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.SpaceView;
 import sh.crit.e2d.api.service.UsageView;
@@ -30,7 +30,7 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   private static final Logger LOG = LoggerFactory.getLogger(UsageComponent.class);
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL)
-  volatile Appliance appliance;
+  volatile NodeService appliance;
 
   private final WritePace pace = new WritePace(System::nanoTime);
   private final Loop loop = new Loop("the database usage analysis", Loop.LASTING, LOG::error);
@@ -53,7 +53,7 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   }
 
   private Optional<SpaceView> space() {
-    return Optional.ofNullable(appliance).flatMap(Appliance::space);
+    return Optional.ofNullable(appliance).flatMap(NodeService::space);
   }
 
   @Override

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
@@ -141,7 +141,7 @@ final class OrderlyStop {
   }
 
   private void stopEtcd() {
-    Appliance appliance = (Appliance) host.service(Appliance.class.getName());
+    NodeService appliance = (NodeService) host.service(NodeService.class.getName());
     if (appliance == null) {
       LOG.info("the core is not active, so etcd is stopped by a signal");
       return;

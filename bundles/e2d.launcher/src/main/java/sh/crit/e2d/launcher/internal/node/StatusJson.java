@@ -18,7 +18,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 
 /** The output of {@code e2d status -o json}. */
 final class StatusJson {
@@ -49,7 +49,7 @@ final class StatusJson {
   }
 
   /** Reads a status. The fields that an earlier release lacks are blank. */
-  static StatusView read(String json) {
+  static NodeStatusView read(String json) {
     JsonObject status = blank();
     JsonParser.parseString(json).getAsJsonObject().asMap().forEach(status::add);
     JsonDeserializer<Object> constants = (name, type, context) -> constant(name, (Class<?>) type);
@@ -57,7 +57,7 @@ final class StatusJson {
         .registerTypeHierarchyAdapter(Enum.class, constants)
         .registerTypeAdapterFactory(new OptionalFields())
         .create()
-        .fromJson(status, StatusView.class);
+        .fromJson(status, NodeStatusView.class);
   }
 
   /** Like gson, returns null for a constant that this release does not know. */

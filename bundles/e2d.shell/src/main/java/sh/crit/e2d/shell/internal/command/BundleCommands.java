@@ -23,7 +23,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.spi.command.Command;
@@ -103,9 +103,9 @@ public final class BundleCommands implements CommandSource {
   }
 
   @Override
-  public Optional<Appliance> appliance() {
+  public Optional<NodeService> appliance() {
     // It is an immediate component, so the framework need not be told when its use ends.
-    return Optional.ofNullable(context.getServiceReference(Appliance.class))
+    return Optional.ofNullable(context.getServiceReference(NodeService.class))
         .map(context::getService);
   }
 

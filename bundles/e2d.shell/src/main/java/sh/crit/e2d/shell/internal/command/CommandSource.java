@@ -2,7 +2,7 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.spi.command.Command;
@@ -14,7 +14,7 @@ public interface CommandSource {
   CommandCatalog catalog();
 
   /** The appliance, while its core is active. */
-  Optional<Appliance> appliance();
+  Optional<NodeService> appliance();
 
   /** Applies something to the component of a command; empty if that is not there. */
   <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException;

@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import sh.crit.e2d.api.service.Appliance;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 
 /**
  * The prompt with the node's name and state, for example {@code a:running> }. Another thread asks
@@ -19,7 +19,7 @@ import sh.crit.e2d.api.service.StatusView;
 final class PromptText {
   private static final long TIMEOUT_MILLIS = 250;
 
-  private final Supplier<Optional<Appliance>> appliance;
+  private final Supplier<Optional<NodeService>> appliance;
   private final Executor executor;
   private CompletableFuture<String> asked;
   private String last = "e2d";
@@ -29,7 +29,7 @@ final class PromptText {
    *
    * @param executor asks for the state, one question at a time
    */
-  PromptText(Supplier<Optional<Appliance>> appliance, Executor executor) {
+  PromptText(Supplier<Optional<NodeService>> appliance, Executor executor) {
     this.appliance = appliance;
     this.executor = executor;
   }
@@ -50,11 +50,15 @@ final class PromptText {
   }
 
   private String ask() {
-    return appliance.get().map(Appliance::status).map(PromptText::text).orElse("e2d:starting");
+    return appliance
+        .get()
+        .map(NodeService::nodeStatus)
+        .map(PromptText::text)
+        .orElse("e2d:starting");
   }
 
   /** Keeps only characters that neither Gogo nor JLine would expand. */
-  private static String text(StatusView status) {
+  private static String text(NodeStatusView status) {
     String node = status.node().replaceAll("[^A-Za-z0-9._-]", "_");
     return node + ":" + status.state().name().toLowerCase(Locale.ROOT);
   }

@@ -13,10 +13,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.api.service.ClusterManager;
 import sh.crit.e2d.api.service.CompanionView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.text.HumanText;
@@ -48,10 +48,10 @@ public final class RestoreCommand implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCommand.class);
 
   private final Snapshots snapshots;
-  private final Appliance appliance;
+  private final NodeService appliance;
 
   @Activate
-  public RestoreCommand(@Reference Snapshots snapshots, @Reference Appliance appliance) {
+  public RestoreCommand(@Reference Snapshots snapshots, @Reference NodeService appliance) {
     this.snapshots = snapshots;
     this.appliance = appliance;
   }

@@ -22,9 +22,9 @@ import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
@@ -63,7 +63,7 @@ public final class SnapshotComponent {
 
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
-  private final AtomicReference<Appliance> appliance = new AtomicReference<>();
+  private final AtomicReference<NodeService> appliance = new AtomicReference<>();
   private final AtomicReference<Gossip> gossip = new AtomicReference<>();
   private final TrafficQuestions peers = new TrafficQuestions();
   private final ThreadTiming timing = new ThreadTiming();
@@ -102,7 +102,7 @@ public final class SnapshotComponent {
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
-    node.traffic().include(() -> peers.ask(sightings(), appliance().map(Appliance::status)));
+    node.traffic().include(() -> peers.ask(sightings(), appliance().map(NodeService::nodeStatus)));
     node.excuseOthersWhile(this::isUpgrading);
     node.start();
     node.watchFolder();
@@ -125,11 +125,11 @@ public final class SnapshotComponent {
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY,
       unbind = "unsetAppliance")
-  void setAppliance(Appliance present) {
+  void setAppliance(NodeService present) {
     appliance.set(present);
   }
 
-  void unsetAppliance(Appliance gone) {
+  void unsetAppliance(NodeService gone) {
     appliance.compareAndSet(gone, null);
   }
 
@@ -234,19 +234,19 @@ public final class SnapshotComponent {
   }
 
   private String name() {
-    return status().map(StatusView::node).orElse("");
+    return status().map(NodeStatusView::node).orElse("");
   }
 
   private String source() {
-    return status().map(StatusView::clientUrl).orElse("");
+    return status().map(NodeStatusView::clientUrl).orElse("");
   }
 
   /** The full status waits for every member, and each turn of the recorder asks several times. */
-  private Optional<StatusView> status() {
-    return appliance().map(Appliance::localStatus);
+  private Optional<NodeStatusView> status() {
+    return appliance().map(NodeService::localStatus);
   }
 
-  private Optional<Appliance> appliance() {
+  private Optional<NodeService> appliance() {
     return Optional.ofNullable(appliance.get());
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 import sh.crit.e2d.spi.gossip.Gossip;
 import sh.crit.e2d.spi.gossip.Questions;
@@ -36,10 +36,13 @@ final class TrafficQuestions {
   }
 
   /** Returns the answers by the names of the nodes; an empty one for a member that gives none. */
-  Map<String, String> ask(List<PeerSighting> sightings, Optional<StatusView> status) {
+  Map<String, String> ask(List<PeerSighting> sightings, Optional<NodeStatusView> status) {
     // The members of a companion's cluster have no nodes to ask.
     List<MemberView> members =
-        status.filter(own -> own.companion().isEmpty()).map(StatusView::members).orElse(List.of());
+        status
+            .filter(own -> own.companion().isEmpty())
+            .map(NodeStatusView::members)
+            .orElse(List.of());
     Map<String, String> answers = new HashMap<>();
     members.forEach(member -> answers.put(member.name(), ""));
     Map<String, CompletableFuture<Questions.Reply>> replies = new HashMap<>();
@@ -53,7 +56,7 @@ final class TrafficQuestions {
     }
     replies.forEach((name, reply) -> answers.put(name, text(reply.join())));
     answers.remove("");
-    status.map(StatusView::node).ifPresent(answers::remove);
+    status.map(NodeStatusView::node).ifPresent(answers::remove);
     return answers;
   }
 

@@ -25,9 +25,9 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.FakeRestore;
 import sh.crit.e2d.snapshot.internal.testing.NoChanges;
@@ -99,14 +99,14 @@ class SnapshotOSGiTest {
     framework.configure("sh.crit.e2d.snapshot", config);
   }
 
-  private static Appliance leading() {
+  private static NodeService leading() {
     return appliance(NodeStatus.RUNNING, "n1");
   }
 
   @SuppressWarnings("ReferenceEquality") // This implements equals.
-  private static Appliance appliance(NodeStatus state, String leader) {
-    StatusView status =
-        new StatusView(
+  private static NodeService appliance(NodeStatus state, String leader) {
+    NodeStatusView status =
+        new NodeStatusView(
             "n1",
             state,
             "",
@@ -127,14 +127,14 @@ class SnapshotOSGiTest {
             List.of(),
             List.of(),
             List.of());
-    return (Appliance)
+    return (NodeService)
         Proxy.newProxyInstance(
-            Appliance.class.getClassLoader(),
-            new Class<?>[] {Appliance.class},
+            NodeService.class.getClassLoader(),
+            new Class<?>[] {NodeService.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "localStatus" -> status;
-                  case "status" ->
+                  case "nodeStatus" ->
                       throw new AssertionError("backups must not wait for other members");
                   case "hashCode" -> 1;
                   case "equals" -> proxy == arguments[0];
@@ -157,7 +157,7 @@ class SnapshotOSGiTest {
     await().atMost(PATIENCE).until(() -> answers(backups));
     assertEquals(Optional.empty(), backups.newest());
 
-    context.registerService(Appliance.class, leading(), null);
+    context.registerService(NodeService.class, leading(), null);
     await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
     assertEquals("zstd", snapshots.list().get(0).compression());
     assertEquals(7, backups.newest().orElseThrow().revision());
@@ -181,7 +181,7 @@ class SnapshotOSGiTest {
     provide(context);
     framework.install("e2d.storage.file").start();
     configure("gzip");
-    context.registerService(Appliance.class, leading(), null);
+    context.registerService(NodeService.class, leading(), null);
     Snapshots snapshots = framework.service(Snapshots.class);
 
     await().atMost(PATIENCE).until(() -> !snapshots.list().isEmpty());
@@ -195,7 +195,7 @@ class SnapshotOSGiTest {
     BundleContext context = framework.context();
     provide(context);
     framework.install("e2d.storage.file").start();
-    context.registerService(Appliance.class, appliance(NodeStatus.DEGRADED, ""), null);
+    context.registerService(NodeService.class, appliance(NodeStatus.DEGRADED, ""), null);
     configure("gzip", Duration.ofMinutes(30));
     Snapshots snapshots = framework.service(Snapshots.class);
 

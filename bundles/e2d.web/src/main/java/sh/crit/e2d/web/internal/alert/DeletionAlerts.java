@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
@@ -62,7 +62,7 @@ public final class DeletionAlerts {
    * @param proven whether nodes hear what others have sent. If not, none steps in for another.
    */
   public void sendDue(
-      List<MassDeletionView> all, StatusView status, int place, boolean proven, Instant now) {
+      List<MassDeletionView> all, NodeStatusView status, int place, boolean proven, Instant now) {
     Optional<Alert> last = sent.last(Alert.DELETION).map(SentAlert::alert);
     List<MassDeletionView> unsent =
         all.stream().filter(each -> !each.command().isEmpty() && !covers(last, each)).toList();
@@ -114,7 +114,7 @@ public final class DeletionAlerts {
     return Instant.parse(since).plus(duration).isBefore(now);
   }
 
-  private static Alert alert(List<MassDeletionView> news, StatusView status) {
+  private static Alert alert(List<MassDeletionView> news, NodeStatusView status) {
     MassDeletionView largest =
         Collections.max(news, Comparator.comparingLong(MassDeletionView::keys));
     MassDeletionView latest =

@@ -16,8 +16,8 @@ import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.notice.Triage;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
@@ -30,7 +30,7 @@ import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
  * @param nodes by name
  * @param term of the leader; 0 without one
  */
-record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
+record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
   /**
    * @param etcds the last status that the etcd at a client URL gave
    */
@@ -89,7 +89,7 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
   }
 
   /** A status lists members only while there is a quorum. */
-  private static boolean isUnchecked(String id, StatusView status) {
+  private static boolean isUnchecked(String id, NodeStatusView status) {
     return status.members().stream()
         .anyMatch(each -> each.id().equals(id) && each.status() == MemberView.Status.UNKNOWN);
   }
@@ -129,7 +129,7 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
       MemberView member,
       String role,
       NodeCard.Figures figures,
-      StatusView status,
+      NodeStatusView status,
       NodeReport own,
       List<Peer> peers) {
     if (isSame(member.peerUrl(), status.peerUrl())) {
@@ -155,7 +155,11 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
 
   /** A member that somebody else runs has no node. That which is read shows this node's report. */
   private static NodeCard foreign(
-      MemberView member, String role, NodeCard.Figures figures, StatusView status, NodeReport own) {
+      MemberView member,
+      String role,
+      NodeCard.Figures figures,
+      NodeStatusView status,
+      NodeReport own) {
     NodeStatus state = figures == null ? NodeStatus.DEGRADED : NodeStatus.RUNNING;
     boolean unchecked = isUnchecked(member.id(), status);
     return new NodeCard(
@@ -187,7 +191,7 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
   }
 
   private static NodeCard self(
-      StatusView status, String role, NodeCard.Figures figures, NodeReport own) {
+      NodeStatusView status, String role, NodeCard.Figures figures, NodeReport own) {
     boolean paused = status.paused().contains(status.node());
     return new NodeCard(
         status.node(),
@@ -296,7 +300,7 @@ record ClusterState(StatusView status, List<NodeCard> nodes, long term) {
   Assessment assessment() {
     boolean failing = nodes.stream().anyMatch(ClusterState::reportsFailingBackups);
     return Triage.assess(
-        failing ? status.withBackups(StatusView.BackupHealth.FAILING) : status, serves());
+        failing ? status.withBackups(NodeStatusView.BackupHealth.FAILING) : status, serves());
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.waiting.WaitingState;
 
 /** Puts the gravest trouble of a cluster into one sentence. */
@@ -21,7 +21,7 @@ final class Diagnosis {
   static final String MEMBER_LOST = "member-lost";
 
   private final ClusterState cluster;
-  private final StatusView status;
+  private final NodeStatusView status;
   private final List<NodeCard> voters;
   private final Upkeep upkeep;
 

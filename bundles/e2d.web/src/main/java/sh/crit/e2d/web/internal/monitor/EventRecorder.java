@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
@@ -45,7 +45,7 @@ final class EventRecorder {
 
   /** Returns the steps of healings that this node has completed since the last call. */
   List<ExplanationView> record(
-      Appliance appliance, ClusterState cluster, Headline headline, long now) {
+      NodeService appliance, ClusterState cluster, Headline headline, long now) {
     String node = cluster.status().node();
     if (!headline.cause().equals(cause)) {
       cause = headline.cause();
@@ -61,7 +61,7 @@ final class EventRecorder {
 
   /** A restored cluster counts its terms anew, and its members have the former names. */
   private void recordLeader(ClusterState cluster, long now) {
-    StatusView status = cluster.status();
+    NodeStatusView status = cluster.status();
     String leader = cluster.leader().orElseThrow().name();
     String term =
         "term "
@@ -84,7 +84,7 @@ final class EventRecorder {
     ailing = AilmentWords.essence(ailments);
   }
 
-  private List<ExplanationView> recordActions(Appliance appliance, String node) {
+  private List<ExplanationView> recordActions(NodeService appliance, String node) {
     List<PastOrderView> orders = appliance.pastOrders();
     Object latest = List.of(appliance.explain(1), orders);
     if (latest.equals(newest)) {

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.service.Assessment;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.notice.Triage;
 import sh.crit.e2d.web.internal.alert.Alert;
@@ -133,7 +133,7 @@ record Headline(
     return level.equals(Alert.FINE);
   }
 
-  Alert alert(String topic, Instant since, StatusView status) {
+  Alert alert(String topic, Instant since, NodeStatusView status) {
     String advice = where.isEmpty() ? help : help + " Run the command on " + where + ".";
     return new Alert(
         topic,

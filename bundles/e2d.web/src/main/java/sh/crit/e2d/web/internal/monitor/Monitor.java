@@ -28,10 +28,10 @@ import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.api.service.HealingCause;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
@@ -196,7 +196,7 @@ public final class Monitor implements AutoCloseable {
   /** Returns the time until the next turn. */
   private Duration turn() {
     boolean watched = viewers.any();
-    Optional<Appliance> appliance = sources.appliance();
+    Optional<NodeService> appliance = sources.appliance();
     Optional<Overview.Details> details = appliance.flatMap(core -> assess(core, watched));
     // The first sample takes a moment, which is no reason to call the node starting.
     if (watched && (details.isPresent() || appliance.isEmpty())) {
@@ -233,7 +233,7 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** Returns the details if a page is open and there is a sample. */
-  private Optional<Overview.Details> assess(Appliance appliance, boolean watched) {
+  private Optional<Overview.Details> assess(NodeService appliance, boolean watched) {
     List<Peer> others =
         peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
 
@@ -300,7 +300,7 @@ public final class Monitor implements AutoCloseable {
         clock.instant());
   }
 
-  private Overview.Details details(Appliance appliance, ClusterState cluster, List<Peer> others) {
+  private Overview.Details details(NodeService appliance, ClusterState cluster, List<Peer> others) {
     if (nanos.getAsLong() - planNanos >= PLAN_NANOS) {
       plan = appliance.plan();
       planNanos = nanos.getAsLong();
@@ -329,7 +329,7 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** What is known without asking, and differs when the cluster may have changed. */
-  private static Object news(Appliance appliance, List<Ailment> ailments, List<Peer> others) {
+  private static Object news(NodeService appliance, List<Ailment> ailments, List<Peer> others) {
     List<Object> news = new ArrayList<>(appliance.explain(1));
     news.add(AilmentWords.essence(ailments));
     for (Peer peer : others) {
@@ -372,7 +372,7 @@ public final class Monitor implements AutoCloseable {
         // An alert may name keys, and on plain gossip anybody can ask and nobody believes it.
         arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupMonitor.Summary::reach).orElse(""),
-        sources.appliance().map(Appliance::restores).orElse(List.of()).stream()
+        sources.appliance().map(NodeService::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)
             .toList(),
         sample.status().warnings().stream()

@@ -8,8 +8,8 @@ import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
 
 import java.util.List;
 import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.waiting.WaitingState;
 
 /** Says why a cluster does not serve. */
@@ -18,7 +18,7 @@ final class Outage {
       "e2d does not run this etcd, so check its log and the tool that manages it.";
 
   private final ClusterState cluster;
-  private final StatusView status;
+  private final NodeStatusView status;
 
   Outage(ClusterState cluster) {
     this.cluster = cluster;

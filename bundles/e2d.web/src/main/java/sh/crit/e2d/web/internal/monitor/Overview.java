@@ -13,10 +13,10 @@ import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.api.service.PlanView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.Lineage;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
@@ -99,7 +99,7 @@ record Overview(
         BackupOutlook outlook,
         Map<String, Vitals> vitals,
         List<NodeInfo> heard) {
-      StatusView status = cluster.status();
+      NodeStatusView status = cluster.status();
       List<String> versions =
           cluster.where(NodeCard::answers).stream().map(node -> node.etcd().version()).toList();
       return new Details(
@@ -125,7 +125,7 @@ record Overview(
     }
 
     /** Spares are in no member list, so what the nodes say counts too. */
-    static Map<String, String> zones(StatusView status, List<NodeInfo> heard) {
+    static Map<String, String> zones(NodeStatusView status, List<NodeInfo> heard) {
       Map<String, String> zones = new TreeMap<>();
       status.members().forEach(member -> zones.put(member.clientUrl(), member.zone()));
       for (NodeInfo node : heard) {

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -75,7 +75,7 @@ final class Sampler {
    *
    * @param members without a quorum, those that were listed last
    */
-  record Sample(StatusView status, List<MemberView> members) {
+  record Sample(NodeStatusView status, List<MemberView> members) {
     Sample with(List<Ailment> ailments) {
       return new Sample(status.withAilments(ailments), members);
     }
@@ -130,7 +130,7 @@ final class Sampler {
    * @param done runs when the sample is there
    * @return whether one was begun
    */
-  boolean poll(Appliance appliance, Object news, boolean unsettled, Runnable done) {
+  boolean poll(NodeService appliance, Object news, boolean unsettled, Runnable done) {
     Optional<MemberStatus> own = own();
     Object now = List.of(news, own.map(s -> List.of(s.leaderId(), s.term(), s.problems())));
     long written = own.map(MemberStatus::revision).orElse(-1L);
@@ -152,9 +152,9 @@ final class Sampler {
     return true;
   }
 
-  private void sample(Appliance appliance, Runnable done) {
+  private void sample(NodeService appliance, Runnable done) {
     try {
-      StatusView status = appliance.status();
+      NodeStatusView status = appliance.nodeStatus();
       List<MemberView> members = status.members();
       if (members.isEmpty()) {
         members =
@@ -198,7 +198,7 @@ final class Sampler {
     }
   }
 
-  private void addPoint(StatusView status) {
+  private void addPoint(NodeStatusView status) {
     Reading now = new Reading(nanos.getAsLong(), status.etcdPid(), own());
     // A restore, which makes revisions jump, starts another process.
     Optional<Reading> before = point.filter(p -> p.pid() == now.pid() && p.own().isPresent());
@@ -228,7 +228,7 @@ final class Sampler {
   }
 
   /** Renews latency and load, and returns the latencies since the last time. */
-  private Latency measure(StatusView status) {
+  private Latency measure(NodeStatusView status) {
     metricsNanos = nanos.getAsLong();
     Optional<EtcdStatistics> statistics = sources.statistics();
     try {

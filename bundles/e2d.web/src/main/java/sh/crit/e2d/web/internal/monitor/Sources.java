@@ -2,11 +2,11 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.ClientCertificateView;
 import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.api.service.MassDeletions;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.spi.etcd.EtcdCluster;
 import sh.crit.e2d.spi.etcd.EtcdStatistics;
@@ -16,7 +16,7 @@ import sh.crit.e2d.spi.gossip.Questions;
 
 /** The services that are monitored. Each is empty while it is not active. Any thread. */
 public interface Sources {
-  Optional<Appliance> appliance();
+  Optional<NodeService> appliance();
 
   /** Empty if no backups are configured. */
   Optional<Snapshots> snapshots();

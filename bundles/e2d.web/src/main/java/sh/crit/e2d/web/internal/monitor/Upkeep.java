@@ -11,7 +11,7 @@ import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.api.service.ClientCertificates;
 import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 
 /** Finds what a cluster that serves needs of its operator: room, backups and certificates. */
 final class Upkeep {
@@ -19,7 +19,7 @@ final class Upkeep {
   private static final double NEARLY_FULL = 0.8;
 
   private final ClusterState cluster;
-  private final StatusView status;
+  private final NodeStatusView status;
 
   Upkeep(ClusterState cluster) {
     this.cluster = cluster;

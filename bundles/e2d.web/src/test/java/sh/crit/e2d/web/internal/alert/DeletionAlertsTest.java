@@ -18,12 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.web.internal.FakeSources;
 
 class DeletionAlertsTest implements Receiver {
   @TempDir Path dir;
-  private final StatusView status = new FakeSources().status();
+  private final NodeStatusView status = new FakeSources().nodeStatus();
   private final List<Alert> received = new ArrayList<>();
   private final List<MassDeletionView> deletions = new ArrayList<>();
   private Instant now = Instant.EPOCH;

@@ -12,8 +12,8 @@ import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 import sh.crit.e2d.web.internal.FakeSources;
 
@@ -112,8 +112,8 @@ final class SampleCluster {
             .map(each ->
                 FakeSources.member(each.getKey(), "n" + each.getKey(), each.getValue(), revision))
             .toList();
-    StatusView status =
-        new StatusView(
+    NodeStatusView status =
+        new NodeStatusView(
             "n1",
             state,
             "own reason",

@@ -10,7 +10,7 @@ import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 
 /** A companion beside n1, whose fellow members serve clients only on their own machines. */
@@ -27,8 +27,8 @@ class UncheckedMembersTest {
 
   private static Headline headline(long leader) {
     List<MemberView> members = List.of(member(1), member(2), member(3));
-    StatusView status =
-        new StatusView(
+    NodeStatusView status =
+        new NodeStatusView(
             "n1",
             NodeStatus.RUNNING,
             "",

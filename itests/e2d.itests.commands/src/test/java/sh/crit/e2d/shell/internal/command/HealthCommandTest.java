@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
@@ -23,7 +23,7 @@ class HealthCommandTest {
 
   @BeforeEach
   void bind() {
-    services.add(Appliance.class, new FakeAppliance());
+    services.add(NodeService.class, new FakeAppliance());
     services.add(Nodes.class, nodes);
     nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
     nodes.all.add(NodeHealthView.of("1e5", SampleViews.health(false)));

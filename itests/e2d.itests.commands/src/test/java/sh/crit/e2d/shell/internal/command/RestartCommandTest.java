@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.shell.internal.FakeAppliance;
@@ -25,7 +25,7 @@ class RestartCommandTest {
 
   @BeforeEach
   void bind() {
-    services.add(Appliance.class, appliance);
+    services.add(NodeService.class, appliance);
     services.add(Nodes.class, nodes);
     nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
     nodes.all.add(NodeHealthView.of("be ta", SampleViews.health(true)));

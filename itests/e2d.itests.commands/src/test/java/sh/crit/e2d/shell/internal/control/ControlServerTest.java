@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
@@ -43,7 +43,7 @@ class ControlServerTest {
 
   @BeforeEach
   void open() throws E2dException {
-    services.add(Appliance.class, appliance);
+    services.add(NodeService.class, appliance);
     files = new NodeFiles(dataDir);
     path = files.controlSocket();
     server = ControlServer.open(files, this::conversation, LIMITS);
@@ -112,7 +112,7 @@ class ControlServerTest {
     appliance.quorum = false;
     assertEquals(
         new Client.Reply(1, "", "e2d: no quorum answers\n"), Client.run(path, true, "members"));
-    services.remove(Appliance.class);
+    services.remove(NodeService.class);
     Client.Reply absent = Client.run(path, false, "status");
     assertEquals(1, absent.exitCode());
     assertTrue(absent.err().startsWith("e2d: the node is not ready: "), absent.err());

@@ -12,13 +12,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.NodeHealthView;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.common.text.ShellQuoting;
 import sh.crit.e2d.core.internal.command.DiscoverCommand;
 import sh.crit.e2d.core.internal.command.ExplainCommand;
@@ -255,9 +255,9 @@ class TextTest {
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
     assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
 
-    StatusView later =
+    NodeStatusView later =
         SampleViews.running(
-            new StatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
+            new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
     text =
         StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
@@ -341,9 +341,10 @@ class TextTest {
   @Test
   void aSickMemberKeepsItsFiguresAndIsNotCalledHealthy() {
     String members =
-        MembersCommand.text(List.of(SampleViews.LEADER.with(SampleViews.SLOW)), TextLayout.PLAIN);
+        MembersCommand.text(
+            List.of(SampleViews.SLOW.appliedTo(SampleViews.LEADER)), TextLayout.PLAIN);
     assertTrue(members.matches("(?s).* sick +4711 .*\n\nthe disk of alpha is slow"), members);
-    HealthView health = new HealthView(true, List.of(), SampleViews.SLOW.summary());
+    HealthChecksView health = new HealthChecksView(true, List.of(), SampleViews.SLOW.summary());
     assertEquals(
         "impaired: the disk of alpha is slow", HealthCommand.text(health, TextLayout.PLAIN));
     assertEquals(
@@ -369,14 +370,15 @@ class TextTest {
 
   @Test
   void theStatusBeginsWithItsMeaningAndSaysThatThereAreNoBackups() {
-    StatusView view = SampleViews.waiting().withBackups(StatusView.BackupHealth.NOT_CONFIGURED);
+    NodeStatusView view =
+        SampleViews.waiting().withBackups(NodeStatusView.BackupHealth.NOT_CONFIGURED);
     String text = StatusText.of(view, "", "", () -> "", NO_ETCD, TextLayout.PLAIN);
     assertTrue(text.startsWith("condition      Unavailable\nwrites         not "), text);
     assertTrue(text.endsWith("last backup    none: no backups are configured"), text);
   }
 
   /** The details, which follow the assessment. */
-  private static String status(StatusView view, TextLayout screen) {
+  private static String status(NodeStatusView view, TextLayout screen) {
     return StatusText.of(view, "", "", () -> "", NO_ETCD, screen).split("\n\n", 2)[1];
   }
 }

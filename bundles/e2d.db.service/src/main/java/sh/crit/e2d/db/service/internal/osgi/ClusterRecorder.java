@@ -13,9 +13,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.api.service.NodeService;
+import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.db.ClusterRecord;
 import sh.crit.e2d.db.ClusterRecord.Seat;
 import sh.crit.e2d.db.E2db;
@@ -94,13 +94,13 @@ final class ClusterRecorder implements AutoCloseable {
     }
 
     Optional<ClusterRecord> get() {
-      ServiceReference<Appliance> reference = context.getServiceReference(Appliance.class);
-      Appliance appliance = reference == null ? null : context.getService(reference);
+      ServiceReference<NodeService> reference = context.getServiceReference(NodeService.class);
+      NodeService appliance = reference == null ? null : context.getService(reference);
       if (appliance == null) {
         return Optional.empty();
       }
       try {
-        return Optional.of(appliance.status())
+        return Optional.of(appliance.nodeStatus())
             .filter(status -> !status.members().isEmpty())
             .map(OwnCluster::record);
       } finally {
@@ -108,7 +108,7 @@ final class ClusterRecorder implements AutoCloseable {
       }
     }
 
-    private static ClusterRecord record(StatusView status) {
+    private static ClusterRecord record(NodeStatusView status) {
       List<Seat> members =
           status.members().stream()
               .sorted(Comparator.comparing(MemberView::id))

@@ -47,7 +47,8 @@ public final class DbComponent implements E2db {
   /** Whether this is e2d's appliance; the bundle also runs in other frameworks. */
   private static boolean isInAppliance() {
     try {
-      Class.forName("sh.crit.e2d.api.service.Appliance", false, DbComponent.class.getClassLoader());
+      Class.forName(
+          "sh.crit.e2d.api.service.NodeService", false, DbComponent.class.getClassLoader());
       return true;
     } catch (ClassNotFoundException e) {
       return false;
