@@ -128,6 +128,7 @@
     <dependencies>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId><version>${project.version}</version></dependency>

@@ -17,6 +17,7 @@
     <module>e2d.common</module>
     <module>e2d.api</module>
     <module>e2d.spi</module>
+    <module>e2d.internal</module>
     <module>e2d.contracts</module>
     <module>e2d.commands</module>
     <module>e2d.probes</module>

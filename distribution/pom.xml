@@ -43,6 +43,7 @@
     <!-- bundles/: what the files in features/ name. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.standby</artifactId></dependency>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.perfmark</groupId><artifactId>perfmark-api</artifactId><version>0.27.0</version></dependency>
     <!-- In the appliance its framework has these: for the record of its cluster, and for the commands. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId></dependency>

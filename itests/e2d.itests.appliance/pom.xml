@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>sh.crit.e2d</groupId>
       <artifactId>e2d.distribution</artifactId>

@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId></dependency>
     <!-- For the client of the control socket. -->
     <dependency>
       <groupId>sh.crit.e2d</groupId>

@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.internal.RuleSelector;
 import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.brain.internal.context.Zones;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.notice.Notice;
 
 /** Makes the decisions. Stateless and pure: the same arguments always give the same decision. */
 public final class Brain {

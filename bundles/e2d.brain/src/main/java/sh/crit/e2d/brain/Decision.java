@@ -2,8 +2,8 @@ package sh.crit.e2d.brain;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * What to do, why, and what to remember.

@@ -1,7 +1,7 @@
 package sh.crit.e2d.brain;
 
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.internal.cluster.Ballot;
 
 /**
  * The name and addresses of this node.

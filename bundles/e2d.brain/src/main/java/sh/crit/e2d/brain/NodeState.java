@@ -3,12 +3,12 @@ package sh.crit.e2d.brain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.Placement;
-import sh.crit.e2d.api.model.RecoveryRecord;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.Placement;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * What a node must never forget, so it is saved on disk.

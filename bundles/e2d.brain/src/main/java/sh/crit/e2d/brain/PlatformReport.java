@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.MachineNotice;
+import sh.crit.e2d.internal.cluster.MachineInfo;
 
 /**
  * What the platform behind discovery says about machines.

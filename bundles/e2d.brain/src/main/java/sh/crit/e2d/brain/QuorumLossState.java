@@ -2,7 +2,7 @@ package sh.crit.e2d.brain;
 
 import java.util.Optional;
 import java.util.OptionalLong;
-import sh.crit.e2d.api.model.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
  * The permanent loss of a cluster's majority, as this node knows it.

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState;
 
 /**
  * The progress of this node's restore.

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.model.PodSet.Pod;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
 
 /**
  * Decides how the cluster follows its StatefulSet: which outdated pod is replaced next, and which

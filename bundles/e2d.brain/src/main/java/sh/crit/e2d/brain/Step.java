@@ -3,13 +3,13 @@ package sh.crit.e2d.brain;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.RecoveryBallot;
-import sh.crit.e2d.api.model.Rewind;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * The one thing to do next. Each step can be repeated without harm. Each step that changes a

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Finds the machines that may come back with the cluster's data. Discovery leaves out stopped

@@ -3,7 +3,7 @@ package sh.crit.e2d.brain;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * What a node without a quorum has found out about another cluster that may have its history.

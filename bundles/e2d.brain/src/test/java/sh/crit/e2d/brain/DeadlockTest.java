@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /** An etcd whose database stands still, while Raft goes on voting. */
 class DeadlockTest {

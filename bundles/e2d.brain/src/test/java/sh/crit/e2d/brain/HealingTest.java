@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 class HealingTest {
   private static final String TAKE = "take over leadership from n2";

@@ -14,10 +14,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.model.PodSet.Pod;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
 
 /**
  * A case lists the pods from p-0 up, each with the words for how it differs from a healthy voter.

@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.internal.machine.EtcdBinaryCheck;
 import sh.crit.e2d.config.internal.machine.MachineChecks;
@@ -18,6 +17,7 @@ import sh.crit.e2d.config.internal.machine.Occasion;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
 import sh.crit.e2d.config.internal.values.LocalHostAddresses;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Checks whether this machine can run a configuration. A start, {@code config validate}, {@code

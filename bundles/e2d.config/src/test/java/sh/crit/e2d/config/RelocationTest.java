@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.internal.model.Exporter;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /** A configuration is exported, and read again at another place. */
 class RelocationTest {

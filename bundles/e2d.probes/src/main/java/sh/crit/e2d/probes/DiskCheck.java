@@ -17,12 +17,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.SyncTime;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /**
  * Measures how long the disk of the data needs to sync. It leaves no file or directory behind.

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Port;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /**
  * Checks the way from one node to another. Each method blocks for some seconds at most.

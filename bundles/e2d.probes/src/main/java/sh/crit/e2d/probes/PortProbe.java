@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
 
 /**
  * One attempt to connect to a port, which the program behind the port does not notice.

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Port;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 class ChecksTest {

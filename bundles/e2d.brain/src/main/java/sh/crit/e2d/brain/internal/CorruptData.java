@@ -2,11 +2,6 @@ package sh.crit.e2d.brain.internal;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -17,6 +12,11 @@ import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
 import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Local data that etcd cannot use (situation 8). A cluster with a quorum does not need it: this

@@ -3,17 +3,17 @@ package sh.crit.e2d.brain.internal;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.MachineInfo;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Decides when a member whose machine goes may leave. Members leave one at a time, after dead

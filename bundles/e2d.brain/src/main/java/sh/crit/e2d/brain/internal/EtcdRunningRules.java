@@ -4,13 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -27,6 +20,13 @@ import sh.crit.e2d.brain.internal.recovery.AddressChange;
 import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
 final class EtcdRunningRules {

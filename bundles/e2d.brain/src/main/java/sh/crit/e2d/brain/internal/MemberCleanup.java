@@ -5,11 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
@@ -23,6 +18,11 @@ import sh.crit.e2d.brain.internal.context.Zones;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Maintains a cluster that has a quorum. Only the leader's node does this. It removes dead members,

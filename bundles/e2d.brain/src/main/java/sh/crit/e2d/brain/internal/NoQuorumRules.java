@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Situation;
@@ -19,6 +17,8 @@ import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.brain.internal.recovery.VotersGone;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /** Rules while the local etcd runs, and this node has no reading with a quorum. */
 final class NoQuorumRules {

@@ -2,8 +2,6 @@ package sh.crit.e2d.brain.internal;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
@@ -20,6 +18,8 @@ import sh.crit.e2d.brain.internal.recovery.Recovery;
 import sh.crit.e2d.brain.internal.recovery.Successors;
 import sh.crit.e2d.brain.internal.recovery.VotersGone;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /** Chooses the rules for the state of the local etcd and its data. */
 public final class RuleSelector {

@@ -2,13 +2,13 @@ package sh.crit.e2d.brain.internal;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
  * Keeps every rule from stopping etcd before this node has read the cluster. To a rule, a cluster

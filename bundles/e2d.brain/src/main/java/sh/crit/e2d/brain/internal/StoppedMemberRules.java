@@ -3,13 +3,6 @@ package sh.crit.e2d.brain.internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -28,6 +21,13 @@ import sh.crit.e2d.brain.internal.recovery.Successors;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /** Rules for intact data without a running etcd (situations 2, 6, 7, 10, 14, 15). */
 final class StoppedMemberRules {

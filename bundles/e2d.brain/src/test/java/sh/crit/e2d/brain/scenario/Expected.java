@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * The decision that one case expects. Situation, status and step are required. What a decision

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.Placement;
-import sh.crit.e2d.api.model.RestoreTrace;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.internal.cluster.Placement;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /** What a case says about machines. Node nK runs on machine mK, and has member #K. */
 final class Machines {

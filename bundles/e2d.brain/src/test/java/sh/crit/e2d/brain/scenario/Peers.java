@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.OwnerInfo;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.RecoveryBallot;
-import sh.crit.e2d.api.model.RecoveryRecord;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * What was heard of a peer. By default it was heard one second ago and waits, without data and

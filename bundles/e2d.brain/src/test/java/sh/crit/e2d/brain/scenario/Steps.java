@@ -3,10 +3,10 @@ package sh.crit.e2d.brain.scenario;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
 
 /** Converts steps to and from the terms of a scenario. */
 final class Steps {

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.DatabaseFile;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /** Answers for all etcds, as the test sets. */
 public class BenchEtcds implements EtcdCluster {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** The cluster's lock in a test. */
 public final class BenchLock implements EtcdLock {

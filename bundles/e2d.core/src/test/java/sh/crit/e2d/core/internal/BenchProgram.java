@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.Defragmenter;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** The running etcd program and the configured one, as the test sets. */
 public final class BenchProgram implements EtcdProgram, Defragmenter {

@@ -2,16 +2,16 @@ package sh.crit.e2d.core.internal;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Observations of a node in a cluster of three that hears no other. */
 public final class Observations {

@@ -18,11 +18,11 @@ import sh.crit.e2d.crypto.internal.seal.E2dSealingStream;
 import sh.crit.e2d.crypto.internal.seal.OpeningStream;
 import sh.crit.e2d.crypto.internal.seal.SealingKey;
 import sh.crit.e2d.crypto.internal.seal.SealingStream;
-import sh.crit.e2d.spi.crypto.ClusterKeys;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.OpenedInputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.crypto.ClusterKeys;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.OpenedInputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
 
 /**
  * Combines formats and keys. The purposes must never change, because stored backups depend on them.

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 class PaddingTest {
   private static final int HEADER = 96;

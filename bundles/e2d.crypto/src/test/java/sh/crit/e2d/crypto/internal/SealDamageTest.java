@@ -11,8 +11,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** Altered objects are refused, and no wrong data is returned before that. */
 @Tag("long")

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.spi.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SealFormat;
 
 /** Test vectors by other implementations: stored backups depend on every bit of the formats. */
 class SealVectorTest {

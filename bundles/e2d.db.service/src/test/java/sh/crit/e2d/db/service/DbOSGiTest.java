@@ -33,10 +33,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.db.ClusterRecord;
 import sh.crit.e2d.db.ClusterRecord.Seat;
 import sh.crit.e2d.db.E2db;
@@ -44,6 +41,9 @@ import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbTable;
 import sh.crit.e2d.db.test.TestEtcd;
 import sh.crit.e2d.db.test.WithEtcd;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** Runs the packaged bundle in a real framework, used by a bundle that only has its API. */
@@ -57,9 +57,9 @@ class DbOSGiTest {
     framework.start(
         dir.resolve("cache"),
         shared(
-            "sh.crit.e2d.api.error",
-            "sh.crit.e2d.api.model",
-            "sh.crit.e2d.api.service",
+            "sh.crit.e2d.api.",
+            "sh.crit.e2d.spi.",
+            "sh.crit.e2d.internal.",
             "org.slf4j",
             "org.slf4j.event",
             "org.slf4j.spi",

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.crypto.ClusterKeys;
+import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /** Credentials that are derived from the keys in a file. Used by one thread at a time. */
 final class CaKeyCredentials implements GossipCredentials {

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.gossip.internal.link.MismatchedPeers;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * The gossip of one node. It sends the published state at every change, at intervals, and when a

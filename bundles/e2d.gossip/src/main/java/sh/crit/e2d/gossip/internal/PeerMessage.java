@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.stream.Collectors;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * A question or a reply. It uses the same connections as {@link GossipMessage} and differs from one

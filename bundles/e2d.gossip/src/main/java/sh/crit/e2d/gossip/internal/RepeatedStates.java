@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Writes and reads {@link GossipMessage}s, and remembers the last states with their bytes. At rest

@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.gossip.internal.PeerMessage.Kind;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * Questions and replies between the nodes of a group.

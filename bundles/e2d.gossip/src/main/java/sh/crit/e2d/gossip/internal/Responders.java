@@ -16,14 +16,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.gossip.Questions.BytesResponder;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
-import sh.crit.e2d.spi.gossip.Questions.Responder;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.gossip.Questions.BytesResponder;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
+import sh.crit.e2d.internal.gossip.Questions.Responder;
 
 /**
  * Answers the questions of peers, on threads of its own. A question is refused and not queued when

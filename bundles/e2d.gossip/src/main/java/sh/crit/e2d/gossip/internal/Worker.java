@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** One thread that runs tasks, some of them on a schedule. It survives a task that fails. */
 final class Worker {

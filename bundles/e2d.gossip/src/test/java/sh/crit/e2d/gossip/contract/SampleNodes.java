@@ -3,12 +3,12 @@ package sh.crit.e2d.gossip.contract;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** Node states for gossip tests. */

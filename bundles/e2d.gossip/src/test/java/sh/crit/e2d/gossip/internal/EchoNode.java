@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * A node in its own process that prints the messages it receives. It ends with its standard input.

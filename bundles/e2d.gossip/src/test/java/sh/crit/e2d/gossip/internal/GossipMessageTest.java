@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.OwnerInfo;
-import sh.crit.e2d.api.model.RecoveryBallot;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 class GossipMessageTest {
   private static final NodeInfo FULL =

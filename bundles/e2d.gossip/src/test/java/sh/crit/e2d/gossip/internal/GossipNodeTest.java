@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.spi.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Gossip;
 
 class GossipNodeTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);

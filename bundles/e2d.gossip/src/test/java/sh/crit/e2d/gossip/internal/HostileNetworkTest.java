@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.gossip.internal.link.MismatchedPeers;
 import sh.crit.e2d.gossip.internal.link.Security;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /** Other programs, port scanners and servers that never answer must not block gossip. */
 @Tag("long")

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** A peer in another process is killed, or stopped until the group removes it. */
 @Tag("long")

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.gossip.contract.SampleNodes;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 class RepeatedStatesTest {
   private static final NodeInfo A = SampleNodes.node("a", new HostPort("127.0.0.1", 7980));

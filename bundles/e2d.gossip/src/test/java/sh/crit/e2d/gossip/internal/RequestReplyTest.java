@@ -29,11 +29,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /** Two nodes that are connected by the test. */
 @Timeout(60)

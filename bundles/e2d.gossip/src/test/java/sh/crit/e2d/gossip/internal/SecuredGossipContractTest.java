@@ -32,11 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.gossip.contract.GossipContractTest;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 @Tag("long")
 class SecuredGossipContractTest extends GossipContractTest {

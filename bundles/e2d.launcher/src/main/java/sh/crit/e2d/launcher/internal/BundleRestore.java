@@ -17,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
@@ -26,10 +25,11 @@ import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Relocation;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles.Contents;
 import sh.crit.e2d.launcher.internal.node.ApplianceLock;
 import sh.crit.e2d.spi.command.Call;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
-import sh.crit.e2d.spi.recovery.RecoveryFiles.Contents;
 
 /**
  * {@code restore --bundle}: sets an empty machine up, so that its node restores the cluster at its

@@ -23,16 +23,16 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.CertificateIssuer.Signed;
+import sh.crit.e2d.internal.crypto.CertificateIssuer.Terms;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateIssuer;
-import sh.crit.e2d.spi.crypto.CertificateIssuer.Signed;
-import sh.crit.e2d.spi.crypto.CertificateIssuer.Terms;
 
 /**
  * Issues and renews certificates in this process, which has the rights of its user and needs no

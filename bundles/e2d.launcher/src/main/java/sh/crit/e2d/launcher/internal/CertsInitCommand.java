@@ -8,14 +8,14 @@ import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.CertificateFiles.Report;
+import sh.crit.e2d.internal.crypto.OwnHosts;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
-import sh.crit.e2d.spi.crypto.CertificateFiles;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Report;
-import sh.crit.e2d.spi.crypto.OwnHosts;
 
 /** {@code certs init}: creates the files of an authority and of the certificates that it signs. */
 @CommandSpec(

@@ -1,6 +1,6 @@
 package sh.crit.e2d.launcher.internal;
 
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.node.Stopper.Stopped;
 
 /** Reports which processes were stopped. */

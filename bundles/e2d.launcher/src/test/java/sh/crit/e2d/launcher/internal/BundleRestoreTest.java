@@ -28,13 +28,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** What {@code restore --bundle} does to a machine; the bundle's format has tests of its own. */

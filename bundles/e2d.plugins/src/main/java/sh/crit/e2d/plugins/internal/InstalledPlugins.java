@@ -16,7 +16,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.Version;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;
 import sh.crit.e2d.plugins.internal.deploy.ChangeResult;

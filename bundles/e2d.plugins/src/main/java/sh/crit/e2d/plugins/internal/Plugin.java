@@ -2,7 +2,7 @@ package sh.crit.e2d.plugins.internal;
 
 import java.time.Instant;
 import java.util.Optional;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.deploy.Deployment;
 

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.check.CheckResult;
 import sh.crit.e2d.plugins.internal.deploy.BundleContent;

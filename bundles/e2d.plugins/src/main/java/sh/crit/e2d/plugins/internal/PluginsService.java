@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.PluginView;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.plugins.internal.check.JarCheck;
 import sh.crit.e2d.plugins.internal.check.PluginPlatform;
 import sh.crit.e2d.plugins.internal.check.Signers;
 import sh.crit.e2d.plugins.internal.deploy.DeployTimeouts;
 import sh.crit.e2d.plugins.internal.deploy.Deployer;
 import sh.crit.e2d.plugins.internal.deploy.ExitRecord;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Runs the reconciler at intervals, on its own thread. The start of the appliance waits for the

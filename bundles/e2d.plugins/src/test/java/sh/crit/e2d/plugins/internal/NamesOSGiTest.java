@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.Bundle;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 
 /** Several files with the same bundle, and several bundles that provide the same. */
 class NamesOSGiTest extends PluginsFixture {

@@ -3,7 +3,7 @@ package sh.crit.e2d.plugins.internal;
 import java.util.List;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /** The activator of a test bundle that provides a service of e2d's interfaces. */
 public final class Offering implements BundleActivator, WarningSource {

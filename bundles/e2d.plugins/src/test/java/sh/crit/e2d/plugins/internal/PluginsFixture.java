@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.ops4j.pax.exam.Option;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import sh.crit.e2d.api.service.PluginView;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.deploy.DeployTimeouts;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
@@ -40,7 +40,7 @@ abstract class PluginsFixture {
     framework.start(
         dir.resolve("cache"),
         systemPackages(
-            "sh.crit.e2d.spi.discovery;version=1.0.0", "sh.crit.e2d.spi.notice;version=1.0.0"),
+            "sh.crit.e2d.spi.discovery;version=1.0.0", "sh.crit.e2d.internal.notice;version=1.0.0"),
         runtime());
     context = framework.context();
   }

@@ -1,7 +1,7 @@
 package sh.crit.e2d.plugins.internal;
 
 import java.util.List;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /** A component of a test bundle; {@code test.serving.fails} makes it fail. */
 public final class Serving implements WarningSource {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.osgi.framework.Bundle;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.deploy.DeployTimeouts;
 
 /** Plugins that hang, fail, provide nothing or lose their libraries do not affect others. */
@@ -25,7 +25,7 @@ class TroubleOSGiTest extends PluginsFixture {
   private static final DeployTimeouts SHORT =
       new DeployTimeouts(Duration.ofMillis(2500), Duration.ofMillis(50));
   private static final String NOTICE =
-      "org.osgi.framework,sh.crit.e2d.spi.notice;version=\"[1,2)\"";
+      "org.osgi.framework,sh.crit.e2d.internal.notice;version=\"[1,2)\"";
 
   /** Otherwise the framework would wait for them when it stops. */
   @AfterEach
@@ -186,7 +186,7 @@ class TroubleOSGiTest extends PluginsFixture {
         "new.jar",
         State.REFUSED,
         "0.2.0",
-        "does not provide sh.crit.e2d.spi.notice.WarningSource within 50 ms, as the previous"
+        "does not provide sh.crit.e2d.internal.notice.WarningSource within 50 ms, as the previous"
             + " version did; 0.1.0 stays active");
     assertEquals("0.1.0", running("e2d.gossip"));
     assertEquals(1, own.getRegisteredServices().length);

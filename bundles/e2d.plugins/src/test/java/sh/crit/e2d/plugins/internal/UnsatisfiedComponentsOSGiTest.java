@@ -12,13 +12,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.ops4j.pax.exam.Option;
-import sh.crit.e2d.api.service.PluginView.State;
+import sh.crit.e2d.internal.node.PluginView.State;
 
 /** Why a plugin is active but provides no service, according to the real runtime. */
 @Timeout(120)
 class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   private static final String SERVICE =
-      "<service><provide interface=\"sh.crit.e2d.spi.notice.WarningSource\"/></service>";
+      "<service><provide interface=\"sh.crit.e2d.internal.notice.WarningSource\"/></service>";
 
   @Override
   Option runtime() throws IOException {
@@ -41,7 +41,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
   private static Jar serving(String attributes, String elements) throws IOException {
     return Jar.bundle("a.b", "1.0.0")
         .header("E2D-Discovery-Types", "a/b")
-        .header("Import-Package", "sh.crit.e2d.spi.notice;version=\"[1,2)\"")
+        .header("Import-Package", "sh.crit.e2d.internal.notice;version=\"[1,2)\"")
         .header("Service-Component", "OSGI-INF/c.xml")
         .type(Serving.class)
         .text(
@@ -104,7 +104,7 @@ class UnsatisfiedComponentsOSGiTest extends PluginsFixture {
     System.setProperty(Serving.FAILS, "true");
     drop(serving("", SERVICE), "a.jar");
     reconcile();
-    var reference = context.getServiceReference("sh.crit.e2d.spi.notice.WarningSource");
+    var reference = context.getServiceReference("sh.crit.e2d.internal.notice.WarningSource");
     if (reference != null) {
       context.getService(reference);
     }

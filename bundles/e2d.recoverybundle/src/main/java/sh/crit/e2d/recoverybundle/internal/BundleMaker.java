@@ -12,17 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.RecoveryBundles;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
-import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
+import sh.crit.e2d.internal.files.RecoveryFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles.Description;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
  * Makes bundles, one at a time, from a copy of the backup below the data directory.

@@ -22,7 +22,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles;
 
 /** Reads bundles as a stream, so that their size does not matter. */
 public final class BundleReader implements RecoveryFiles {

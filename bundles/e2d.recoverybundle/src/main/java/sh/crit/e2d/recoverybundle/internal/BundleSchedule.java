@@ -10,10 +10,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.RecoveryBundles;
 import sh.crit.e2d.common.concurrent.Backoff;
 import sh.crit.e2d.common.process.JavaInstallation;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Makes a bundle on the leader's node when the newest one in the store is an interval old, whoever

@@ -3,9 +3,9 @@ package sh.crit.e2d.recoverybundle.internal;
 import java.util.Map;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.storage.Store;
 
 /** What a bundle is made of. Any thread; the services behind it come and go. */

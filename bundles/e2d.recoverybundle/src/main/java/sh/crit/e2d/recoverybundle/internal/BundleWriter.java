@@ -18,8 +18,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
-import sh.crit.e2d.spi.recovery.RecoveryFiles.Description;
+import sh.crit.e2d.internal.files.RecoveryFiles.Description;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /**
  * The content of a bundle that is to be written.

@@ -16,13 +16,12 @@ import org.osgi.service.component.annotations.Modified;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.RecoveryBundles;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Offers bundles to the commands, and has a thread only while they are scheduled. */
 @Component(

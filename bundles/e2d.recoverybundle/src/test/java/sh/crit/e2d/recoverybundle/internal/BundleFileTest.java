@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
+import sh.crit.e2d.internal.files.RecoveryFiles;
 
 /** One bundle is made, and read in many ways. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -1,6 +1,6 @@
 package sh.crit.e2d.report.internal;
 
-import static sh.crit.e2d.api.service.KeyNames.HIDDEN;
+import static sh.crit.e2d.internal.keyspace.KeyNames.HIDDEN;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;

@@ -1,7 +1,7 @@
 package sh.crit.e2d.report.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static sh.crit.e2d.api.service.KeyNames.HIDDEN;
+import static sh.crit.e2d.internal.keyspace.KeyNames.HIDDEN;
 
 import java.net.URLEncoder;
 import java.util.Comparator;
@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /** Finds the values of the environment, and the withheld ones of the configuration, in any text. */
 final class KnownSecrets {

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /** Makes the lines of one kind of file fit for strangers. */
 @FunctionalInterface

@@ -1,6 +1,6 @@
 package sh.crit.e2d.report.internal;
 
-import static sh.crit.e2d.api.service.KeyNames.HIDDEN;
+import static sh.crit.e2d.internal.keyspace.KeyNames.HIDDEN;
 
 import java.util.Optional;
 import java.util.Set;

@@ -19,22 +19,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.Monitoring;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.PluginView;
-import sh.crit.e2d.api.service.Plugins;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.common.process.JavaInstallation;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.notice.RecentLog;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.node.Monitoring;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.node.Plugins;
+import sh.crit.e2d.internal.runtime.RecentLog;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
  * The files that this node gives to a report. They are redacted here, so nothing else leaves the

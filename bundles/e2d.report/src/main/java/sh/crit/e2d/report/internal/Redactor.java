@@ -1,6 +1,6 @@
 package sh.crit.e2d.report.internal;
 
-import static sh.crit.e2d.api.service.KeyNames.HIDDEN;
+import static sh.crit.e2d.internal.keyspace.KeyNames.HIDDEN;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
  * Takes out of a sentence of e2d or etcd what its author has not worded. Most rules go by form,

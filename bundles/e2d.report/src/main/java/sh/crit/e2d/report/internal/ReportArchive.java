@@ -21,7 +21,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Reports;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.json.ViewJson;
 

@@ -10,7 +10,6 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Reports;
 import sh.crit.e2d.commands.ReportFile;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.spi.command.Call;

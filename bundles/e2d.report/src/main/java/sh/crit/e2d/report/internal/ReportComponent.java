@@ -16,13 +16,12 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.Reports;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /** Makes reports, and gives this node's files to those of others. It needs no other service. */
 @Component(service = Reports.class, immediate = true)

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * As much of a file as fits into one answer to another node, which gets it as JSON.

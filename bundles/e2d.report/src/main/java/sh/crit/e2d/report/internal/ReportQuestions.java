@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.common.json.ViewJson;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /** Asks other nodes for the pieces of their files, and answers the same questions. */
 final class ReportQuestions {

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 class RedactorTest {
   static final Redactor REDACTOR =

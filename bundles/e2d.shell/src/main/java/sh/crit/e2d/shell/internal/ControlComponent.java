@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.ControlServer;
 import sh.crit.e2d.shell.internal.control.Limits;

@@ -1,8 +1,8 @@
 package sh.crit.e2d.shell.internal;
 
 import java.io.IOException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.CommandConversation;
 import sh.crit.e2d.shell.internal.control.Conversation;

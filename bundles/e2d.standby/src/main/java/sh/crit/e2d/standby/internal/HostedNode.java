@@ -8,10 +8,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.standby.StandbyHost;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
 
 /** The real node, where the simulator has a model: core, etcd and the system's clocks. */

@@ -4,16 +4,16 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.ClusterManager;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Order.Kind;
+import sh.crit.e2d.internal.node.ClusterManager;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.order.Orders;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
-import sh.crit.e2d.spi.command.Orders;
 
 /** The orders that change the role of a cluster. */
 @Component

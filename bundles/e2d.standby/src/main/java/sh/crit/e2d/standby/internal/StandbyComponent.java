@@ -6,16 +6,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.snapshot.Replication;
-import sh.crit.e2d.spi.standby.StandbyControl;
-import sh.crit.e2d.spi.standby.StandbyHost;
-import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.snapshot.Replication;
+import sh.crit.e2d.internal.standby.StandbyControl;
+import sh.crit.e2d.internal.standby.StandbyHost;
+import sh.crit.e2d.internal.standby.Standbys;
 
 /** Offers {@link Standbys}. It has no configuration: core passes on the keys of its own. */
 @Component(service = Standbys.class, immediate = true)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 
 /** A standby in the simulator that would need some minutes to apply what it has missed. */

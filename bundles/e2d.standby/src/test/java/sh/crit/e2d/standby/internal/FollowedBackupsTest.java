@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbyStore;

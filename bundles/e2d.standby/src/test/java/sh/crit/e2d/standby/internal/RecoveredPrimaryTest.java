@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 
 /** The primary's changes end, and a backup goes on under the same number of the timeline. */

@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.snapshot.Replication.Changes;
-import sh.crit.e2d.spi.snapshot.Replication.History;
-import sh.crit.e2d.spi.snapshot.Replication.Note;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.snapshot.Replication.Changes;
+import sh.crit.e2d.internal.snapshot.Replication.History;
+import sh.crit.e2d.internal.snapshot.Replication.Note;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
 /** A node's calls of the model of its cluster. */
 record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements EtcdStandby {

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
-import sh.crit.e2d.spi.snapshot.Replication.History;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.Replication.History;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 
 /** The model of a cluster. Each write makes a key of its own, whose name says where it was made. */

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.order.PreparedOrder;
 import sh.crit.e2d.standby.internal.state.StandbyMemory;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 

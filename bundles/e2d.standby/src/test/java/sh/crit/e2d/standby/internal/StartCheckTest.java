@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.standby.internal.state.StandbyMemory;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbyStore;

@@ -4,7 +4,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.probes.DoctorText;
 import sh.crit.e2d.spi.command.Call;
@@ -12,6 +11,7 @@ import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.vitals.internal.links.Doctor;
 
 /** Checks the machines of a running cluster and their network. */
 @Component

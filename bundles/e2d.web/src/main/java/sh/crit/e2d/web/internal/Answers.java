@@ -10,12 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.HealthChecksView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** Health, readiness and metrics. Any thread; may block while etcd is asked. */

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
+import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /**

@@ -2,7 +2,7 @@ package sh.crit.e2d.web.internal;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
  * Hides the names of keys from a visitor. Sentences pass it on their way out, so it also covers

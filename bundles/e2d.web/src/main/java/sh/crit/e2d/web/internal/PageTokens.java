@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.crypto.ClusterKeys;
+import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /**
  * Tokens that open the page of every node for some hours: their end, signed with a key that is

@@ -2,9 +2,9 @@ package sh.crit.e2d.web.internal;
 
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** The metrics of restores: of one that is under way, and of one that would begin now. */
 final class RestoreMetrics {

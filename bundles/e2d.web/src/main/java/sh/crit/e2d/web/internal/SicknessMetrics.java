@@ -5,10 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealingCause;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.node.HealingCause;
 
 /** The ailments of the cluster, and this node's vitals and healings, as metrics. */
 final class SicknessMetrics {

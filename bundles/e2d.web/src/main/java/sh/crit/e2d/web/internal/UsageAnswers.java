@@ -9,11 +9,11 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.monitor.Sources;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment;
 
 class AnswersTest {
   private final FakeSources sources = new FakeSources();

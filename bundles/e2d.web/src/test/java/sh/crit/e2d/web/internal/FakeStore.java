@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Backups that a test sets. What the node remembers and what the store has may differ. */
 public final class FakeStore implements Snapshots {

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
 
 /** A database in which each prefix holds the same parts. All names contain "shop". */
 final class FakeUsage implements KeyUsage {

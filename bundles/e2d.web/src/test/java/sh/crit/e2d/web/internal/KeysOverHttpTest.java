@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** What visitors can learn about keys, and what they can make the node count. */

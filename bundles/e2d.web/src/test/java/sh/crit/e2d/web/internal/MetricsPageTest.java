@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.standby.StandbyView;
 
 /** The manual lists all metrics, and the alert rules use existing labels. */
 class MetricsPageTest {

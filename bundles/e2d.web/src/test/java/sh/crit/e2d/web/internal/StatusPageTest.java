@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.interactions.Actions;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
+import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.net.FreePorts;
 

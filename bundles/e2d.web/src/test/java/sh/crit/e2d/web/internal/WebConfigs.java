@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.spi.crypto.ClusterKeys;
+import sh.crit.e2d.internal.crypto.ClusterKeys;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
 /** Starts the service as Config Admin would. */

@@ -20,7 +20,7 @@ class BackupStructureTest {
         .should(BrainPurity.decideFromTheirArgumentsAlone())
         .andShould()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage(ROOT + "rules", "sh.crit.e2d.api.model", "java..", "")
+        .resideInAnyPackage(ROOT + "rules", "sh.crit.e2d.internal.cluster", "java..", "")
         .check(CodeBase.SHIPPED);
   }
 

@@ -25,10 +25,11 @@ import java.util.stream.Stream;
  */
 final class LayerTable {
 
-  private static final Set<String> PROVIDER = Set.of("api", "spi", "common");
+  private static final Set<String> PROVIDER = Set.of("api", "spi", "internal", "common");
 
-  /** The client library is embedded, so these bundles still only need api and spi. */
-  private static final Set<String> PROVIDER_WITH_CLIENT = Set.of("api", "spi", "common", "client");
+  /** The client library is embedded, so these bundles need no further bundle. */
+  private static final Set<String> PROVIDER_WITH_CLIENT =
+      Set.of("api", "spi", "internal", "common", "client");
 
   private static final Map<String, Set<String>> MAY_IMPORT =
       new TreeMap<>(
@@ -36,10 +37,11 @@ final class LayerTable {
               Map.entry("common", Set.of()),
               Map.entry("api", Set.of()),
               Map.entry("spi", Set.of("api", "common")),
-              Map.entry("brain", Set.of("api", "common")),
-              Map.entry("core", Set.of("api", "spi", "common", "brain")),
+              Map.entry("internal", Set.of("api", "spi", "common")),
+              Map.entry("brain", Set.of("api", "internal", "common")),
+              Map.entry("core", Set.of("api", "spi", "internal", "common", "brain")),
               Map.entry("standby", PROVIDER),
-              Map.entry("contracts", PROVIDER),
+              Map.entry("contracts", Set.of("api", "spi", "common")),
               Map.entry("client", Set.of("common")),
               Map.entry("commands", PROVIDER),
               Map.entry("etcd.data", PROVIDER),
@@ -51,26 +53,35 @@ final class LayerTable {
                   "etcd.supervisor", above("etcd.data", "etcd", "etcd.proxy", "etcd.restore")),
               Map.entry("gossip", PROVIDER),
               Map.entry("crypto", PROVIDER_WITH_CLIENT),
-              Map.entry("snapshot", Set.of("api", "spi", "common", "probes")),
+              Map.entry("snapshot", Set.of("api", "spi", "internal", "common", "probes")),
               Map.entry("storage.s3", PROVIDER_WITH_CLIENT),
               Map.entry("recoverybundle", PROVIDER),
               Map.entry("config", PROVIDER_WITH_CLIENT),
-              Map.entry("plugins", Set.of("api", "spi", "common", "client", "commands")),
-              Map.entry("shell", Set.of("api", "spi", "common", "commands")),
+              Map.entry(
+                  "plugins", Set.of("api", "spi", "internal", "common", "client", "commands")),
+              Map.entry("shell", Set.of("api", "spi", "internal", "common", "commands")),
               Map.entry("web", PROVIDER_WITH_CLIENT),
               Map.entry("probes", PROVIDER),
-              Map.entry("vitals", Set.of("api", "spi", "common", "client", "probes")),
+              Map.entry("vitals", Set.of("api", "spi", "internal", "common", "client", "probes")),
               Map.entry("keyspace", PROVIDER),
-              Map.entry("report", Set.of("api", "spi", "common", "commands")),
+              Map.entry("report", Set.of("api", "spi", "internal", "common", "commands")),
               Map.entry("db", Set.of("client")),
-              Map.entry("db.service", Set.of("api", "db")),
+              Map.entry("db.service", Set.of("api", "internal", "db")),
               Map.entry("db.test", Set.of("db")),
               Map.entry(
                   "launcher",
-                  Set.of("api", "spi", "common", "client", "config", "commands", "probes"))));
+                  Set.of(
+                      "api",
+                      "spi",
+                      "internal",
+                      "common",
+                      "client",
+                      "config",
+                      "commands",
+                      "probes"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */
-  private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "brain");
+  private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "internal", "brain");
 
   /** Packages of Java's base module, and annotations without an effect at run time. */
   private static final List<String> OF_JAVA =

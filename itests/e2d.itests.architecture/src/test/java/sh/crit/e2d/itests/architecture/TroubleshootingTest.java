@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /** The page on troubleshooting has one entry for each code, and no other entries. */
 class TroubleshootingTest {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.shell.internal.control.ControlServer;

@@ -8,15 +8,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.ClusterManager;
-import sh.crit.e2d.api.service.DiscoveryView;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.PlanView;
+import sh.crit.e2d.internal.node.ClusterManager;
+import sh.crit.e2d.internal.node.DiscoveryView;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.PlanView;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
 public final class FakeAppliance implements ClusterManager {

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.notice.NodeLog;
+import sh.crit.e2d.internal.runtime.NodeLog;
 
 /** A log with two entries, to which a test adds more. */
 final class FakeLog implements NodeLog {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.api.service.Nodes;
+import sh.crit.e2d.core.internal.osgi.NodeHealthView;
+import sh.crit.e2d.core.internal.osgi.Nodes;
 
 /** Nodes whose health the test sets, and that restart on request. */
 public final class FakeNodes implements Nodes {

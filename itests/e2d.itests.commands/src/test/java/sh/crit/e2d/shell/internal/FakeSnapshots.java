@@ -9,9 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Backups whose answers the test sets. Long work can be made to last until it is interrupted. */
 public final class FakeSnapshots implements Snapshots {

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.config.internal.command.Settings;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.shell.internal.control.Client;
 import sh.crit.e2d.shell.internal.control.ControlServer;
 import sh.crit.e2d.shell.internal.control.Limits;
 import sh.crit.e2d.shell.internal.terminal.RealGogo;
-import sh.crit.e2d.spi.notice.NodeLog;
 
 /** Lines and interactive shells through the real socket into the real Gogo. */
 @Timeout(120)

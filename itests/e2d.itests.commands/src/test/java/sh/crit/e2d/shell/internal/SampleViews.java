@@ -2,19 +2,19 @@ package sh.crit.e2d.shell.internal;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.DiscoveryView;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.PlanView;
-import sh.crit.e2d.api.service.PluginView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.node.DiscoveryView;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.PlanView;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Sample answers of an appliance. */
 public final class SampleViews {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.spi.etcd.DataDirectory;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.testkit.room.Seats;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 

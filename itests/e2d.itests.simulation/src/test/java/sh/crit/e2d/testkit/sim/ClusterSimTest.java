@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**

@@ -2,15 +2,15 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Observations as the broken brains misread them. */
 final class FalseObservations {

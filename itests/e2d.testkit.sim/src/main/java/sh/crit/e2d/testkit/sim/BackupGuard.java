@@ -1,7 +1,7 @@
 package sh.crit.e2d.testkit.sim;
 
 import java.util.List;
-import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /** Checks that a lost cluster is restored from the best backup that any founder has. */

@@ -1,10 +1,10 @@
 package sh.crit.e2d.testkit.sim;
 
 import java.util.Optional;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
-import sh.crit.e2d.spi.owner.OwnerRecord;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.owner.OwnerRecord;
 
 /** Makes a node behave like an earlier release. */
 final class EarlierRelease {

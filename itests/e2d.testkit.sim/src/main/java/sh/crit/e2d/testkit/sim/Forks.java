@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.order.Order;
 
 /**
  * Gives one cluster ID two continuations, by a clone of the disks or by a recovery. Invariant 23

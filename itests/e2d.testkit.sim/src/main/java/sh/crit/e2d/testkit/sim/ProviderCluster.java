@@ -11,9 +11,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.core.internal.engine.Discovery;
 import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 

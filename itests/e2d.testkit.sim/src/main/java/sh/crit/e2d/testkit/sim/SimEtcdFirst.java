@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.owner.EarlyStart;
-import sh.crit.e2d.spi.owner.EarlyStart.Evidence;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.owner.EarlyStart;
+import sh.crit.e2d.internal.owner.EarlyStart.Evidence;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** The lock of each cluster, which needs a quorum and is as slow as its client. */
 final class SimLock implements EtcdLock {

@@ -3,15 +3,15 @@ package sh.crit.e2d.testkit.sim;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.core.internal.engine.OwnerParts;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.OwnerBookmark;
-import sh.crit.e2d.spi.owner.OwnerProtocol;
-import sh.crit.e2d.spi.owner.OwnerRecord;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.owner.StoreOwnership;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.OwnerBookmark;
+import sh.crit.e2d.internal.owner.OwnerProtocol;
+import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /** The real protocol for the ownership of a store, on the models of the store and of a disk. */
 final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.Ledger {

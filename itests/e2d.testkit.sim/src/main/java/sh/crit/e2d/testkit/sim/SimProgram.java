@@ -2,7 +2,7 @@ package sh.crit.e2d.testkit.sim;
 
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** The only version of etcd in a simulation. */
 final class SimProgram implements EtcdProgram {

@@ -2,9 +2,9 @@ package sh.crit.e2d.testkit.sim;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /** Nobody answers questions. Simulated nodes have addresses, not names. */
 final class SimQuestions implements Questions {

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState.Offer;
-import sh.crit.e2d.spi.owner.OwnerRecord;
-import sh.crit.e2d.spi.owner.Party;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.testkit.sim.etcd.Ids;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 

@@ -2,12 +2,12 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.List;
 import java.util.function.Predicate;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.spi.owner.OwnerRecord;
-import sh.crit.e2d.spi.owner.Party;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.internal.owner.Party;
 
 /** Machines that find only each other, and share nothing with another site but the store. */
 final class Site {

@@ -3,9 +3,9 @@ package sh.crit.e2d.testkit.sim;
 import java.time.Duration;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /** Delays each call before it takes effect, and sometimes also afterwards. */

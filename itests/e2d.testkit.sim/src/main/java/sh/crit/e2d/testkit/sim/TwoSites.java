@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Plays two sites with one store, which are switched on and off and lose their data at random

@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
-import sh.crit.e2d.spi.etcd.DataDirectory;
+import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /**

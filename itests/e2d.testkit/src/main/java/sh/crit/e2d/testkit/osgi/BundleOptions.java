@@ -27,7 +27,7 @@ public final class BundleOptions {
   /** A package name and its attributes; quoted values may hold commas. */
   private static final Pattern CLAUSE = Pattern.compile("([\\w.]+)((?:;(?:\"[^\"]*\"|[^\",;])+)*)");
 
-  private static final Pattern VERSION = Pattern.compile(";version=\"?([^\";]+)");
+  private static final Pattern USES = Pattern.compile(";uses:=\"[^\"]*\"");
 
   private BundleOptions() {}
 
@@ -71,11 +71,18 @@ public final class BundleOptions {
     return composite(shared("org.osgi.service.cm"), dependency("org.apache.felix.configadmin"));
   }
 
-  /** Gives the bundles these packages of the test's class path, in the versions that it has. */
+  /**
+   * Gives the bundles these packages of the test's class path, with the attributes that they have.
+   * A name that ends with a dot stands for all packages below it.
+   */
   public static Option shared(String... packages) throws IOException {
     Map<String, String> exports = exportsOfClassPath();
     return systemPackages(
         Stream.of(packages)
+            .flatMap(name ->
+                name.endsWith(".")
+                    ? exports.keySet().stream().filter(each -> each.startsWith(name))
+                    : Stream.of(name))
             .map(name -> Objects.requireNonNull(exports.get(name), "no jar exports " + name))
             .toArray(String[]::new));
   }
@@ -88,9 +95,7 @@ public final class BundleOptions {
         String exported = new Manifest(in).getMainAttributes().getValue(Constants.EXPORT_PACKAGE);
         Matcher clause = CLAUSE.matcher(exported == null ? "" : exported);
         while (clause.find()) {
-          String name = clause.group(1);
-          Matcher version = VERSION.matcher(clause.group(2));
-          exports.putIfAbsent(name, version.find() ? name + ";version=" + version.group(1) : name);
+          exports.putIfAbsent(clause.group(1), USES.matcher(clause.group()).replaceAll(""));
         }
       }
     }

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Judges the vitals of all present nodes. Each gets one ailment at most: the one that explains its

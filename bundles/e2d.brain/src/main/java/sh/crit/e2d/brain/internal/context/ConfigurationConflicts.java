@@ -2,8 +2,8 @@ package sh.crit.e2d.brain.internal.context;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.LocalNode;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /** Conflicts between this node's configuration and another's (situation 19). */
 public final class ConfigurationConflicts {

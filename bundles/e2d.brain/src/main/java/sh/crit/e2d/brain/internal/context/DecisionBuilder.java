@@ -3,14 +3,14 @@ package sh.crit.e2d.brain.internal.context;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 /** Builds decisions, with the parts that all of them have in common. */
 public final class DecisionBuilder {

@@ -3,11 +3,11 @@ package sh.crit.e2d.brain.internal.context;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * The data of one member on two present nodes (situation 19): a copied directory, or a machine that

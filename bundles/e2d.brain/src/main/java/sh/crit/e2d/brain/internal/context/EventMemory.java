@@ -6,10 +6,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Observation.StepReport;
@@ -18,6 +14,10 @@ import sh.crit.e2d.brain.RestoreProgress;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Updates the memory with the events since the last decision. */
 public final class EventMemory {

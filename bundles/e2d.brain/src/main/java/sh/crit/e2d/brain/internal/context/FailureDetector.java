@@ -3,10 +3,10 @@ package sh.crit.e2d.brain.internal.context;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.MemberFailures;
 import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Records since when members have been absent. Every node does this, so that a new leader does not

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.MemberUrls;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.LocalNode;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * This node or a present one, with its vitals.

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Judges ports and clocks. A broken link or a difference of clocks has two ends, and is blamed on

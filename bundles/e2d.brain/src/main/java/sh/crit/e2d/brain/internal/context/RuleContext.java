@@ -7,16 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
@@ -25,6 +16,15 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /** An observation in the form that the rules need. */
 public final class RuleContext {

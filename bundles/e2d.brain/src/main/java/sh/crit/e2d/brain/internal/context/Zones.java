@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
  * The zones of the nodes. Nodes whose zone is not known count as one zone without a name.

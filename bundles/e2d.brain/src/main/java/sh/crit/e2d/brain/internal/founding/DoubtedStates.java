@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.BackupState.Offer;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * States that only the operator may choose, such as the newest keys with former users. A node

@@ -2,10 +2,10 @@ package sh.crit.e2d.brain.internal.founding;
 
 import java.util.Comparator;
 import java.util.List;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Zones;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Chooses the founders from as many zones as possible, and otherwise by their peer URLs.

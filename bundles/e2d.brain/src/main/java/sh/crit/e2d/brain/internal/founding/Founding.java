@@ -7,12 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingNames;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
@@ -23,6 +17,12 @@ import sh.crit.e2d.brain.internal.recovery.NoClusterRules;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingNames;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * All nodes agree on one list of founders before any of them starts etcd (situations 1 and 13).

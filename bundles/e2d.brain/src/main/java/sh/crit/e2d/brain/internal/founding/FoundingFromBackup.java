@@ -5,11 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.RestoreTrace;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.Situation;
@@ -19,6 +14,11 @@ import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.StoreOwners;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
  * A cluster that starts with a backup (situations 3, 4 and 12). It is founded like an empty one, by

@@ -6,11 +6,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.MemberUrls;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.RestoreProgress;
@@ -20,6 +15,11 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * Restores a backup in place of a running cluster, by the operator's order (situation 21).

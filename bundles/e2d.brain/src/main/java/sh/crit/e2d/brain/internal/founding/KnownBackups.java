@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.BackupState.Offer;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * The backups that can be restored: those that this node can read, and those that its peers

@@ -5,16 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Nodes without data that take no part in a founding: those that a cluster removed, which only

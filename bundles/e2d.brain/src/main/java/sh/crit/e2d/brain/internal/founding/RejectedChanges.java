@@ -3,11 +3,11 @@ package sh.crit.e2d.brain.internal.founding;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Changes after a backup that cannot be applied. Every other state lacks writes that were stored,

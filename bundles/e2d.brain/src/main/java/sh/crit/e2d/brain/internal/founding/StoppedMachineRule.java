@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.StoppedMachines;
@@ -12,6 +11,7 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /** Keeps empty nodes from restoring or bootstrapping a cluster beside {@link StoppedMachines}. */
 public final class StoppedMachineRule {

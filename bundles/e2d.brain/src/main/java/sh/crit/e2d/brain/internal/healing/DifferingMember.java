@@ -3,14 +3,14 @@ package sh.crit.e2d.brain.internal.healing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Takes the local member out of the cluster when the majority contradicts its data (situation 26).

@@ -4,9 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
@@ -14,6 +11,9 @@ import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Restarts the local etcd when it hangs (situation 24). An etcd in a deadlock still votes, so its

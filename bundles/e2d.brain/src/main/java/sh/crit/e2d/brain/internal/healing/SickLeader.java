@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Sickness;
 import sh.crit.e2d.brain.Situation;
@@ -16,6 +14,8 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
 
 /**
  * Takes the leadership from a sick leader (situation 23). The successor's node decides, because the

@@ -5,16 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Gives up the leadership of the local etcd while its database stands still or is far behind

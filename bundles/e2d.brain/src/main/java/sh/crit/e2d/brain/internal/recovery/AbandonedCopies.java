@@ -2,9 +2,9 @@ package sh.crit.e2d.brain.internal.recovery;
 
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
  * Compares two copies of one cluster's data by the records of recoveries.

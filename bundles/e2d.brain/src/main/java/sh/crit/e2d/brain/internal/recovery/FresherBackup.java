@@ -1,13 +1,13 @@
 package sh.crit.e2d.brain.internal.recovery;
 
 import java.util.Optional;
-import sh.crit.e2d.api.model.BackupState.Offer;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.founding.DoubtedStates;
 import sh.crit.e2d.brain.internal.founding.KnownBackups;
 import sh.crit.e2d.brain.internal.founding.RejectedChanges;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
 
 /**
  * A backup that is fresher than the remaining data of a cluster. Only positions in the log can show

@@ -1,11 +1,11 @@
 package sh.crit.e2d.brain.internal.recovery;
 
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Recognizes a bootstrap in which a majority crashed before etcd's first write. No volume can come

@@ -5,14 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Situation;
@@ -30,6 +24,12 @@ import sh.crit.e2d.brain.internal.founding.StoppedMachineRule;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * Rules for a node without data while no cluster has a quorum. It founds one only if no other node

@@ -5,11 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.GoneMachines;
@@ -17,6 +12,11 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Detects that a cluster has lost the majority of its data for good (situation 11).

@@ -6,12 +6,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.QuorumLossState;
@@ -24,6 +18,12 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.founding.NonFounders;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
  * Recovers a cluster whose majority is lost from the freshest remaining data (situation 11).

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 class EventMemoryTest {
   private static final long HALF_A_SECOND = TimeUnit.MILLISECONDS.toNanos(500);

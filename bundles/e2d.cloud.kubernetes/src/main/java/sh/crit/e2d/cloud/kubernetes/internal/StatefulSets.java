@@ -10,15 +10,15 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Metadata;
 import sh.crit.e2d.cloud.kubernetes.internal.KubernetesApi.Pod;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.node.Orchestrator;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 import sh.crit.e2d.spi.discovery.PeerSearch;
-import sh.crit.e2d.spi.notice.WarningSource;
-import sh.crit.e2d.spi.pods.Orchestrator;
 
 /** The StatefulSet that the match {@code statefulSet} names, and the eviction of its pods. */
 @Component

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.PodSet.Pod;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.testkit.cloud.RealApiServer;

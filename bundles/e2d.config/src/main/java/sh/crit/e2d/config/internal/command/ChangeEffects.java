@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.PluginSettings;
@@ -14,6 +13,7 @@ import sh.crit.e2d.config.Setting;
 import sh.crit.e2d.config.internal.edit.SettingChange;
 import sh.crit.e2d.config.internal.model.SharedSettings;
 import sh.crit.e2d.config.internal.values.RememberedSettings;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Compares the effective values before and after a command.

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.common.files.EnvironmentFile;
+import sh.crit.e2d.internal.cluster.MemberUrls;
 
 /** Combines etcd's command line, environment and configuration file as etcd does. */
 final class EtcdServiceFlags {

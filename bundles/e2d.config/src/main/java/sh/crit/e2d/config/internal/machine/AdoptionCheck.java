@@ -3,12 +3,12 @@ package sh.crit.e2d.config.internal.machine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Compares the etcd that would start with data that e2d has never run. A start does not need this

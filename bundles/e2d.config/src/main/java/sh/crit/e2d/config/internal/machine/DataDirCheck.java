@@ -9,12 +9,12 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Checks that the data directory can be used or created, and that its disk has enough space. */
 public final class DataDirCheck {

@@ -3,11 +3,11 @@ package sh.crit.e2d.config.internal.machine;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The size at which etcd accepts no more writes, compared with the database that exists already.

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.common.etcd.EtcdTrial;
 import sh.crit.e2d.config.Configuration;
@@ -16,6 +15,7 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Lets the etcd that this node would run check {@code etcd.flags}. */
 public final class FlagCheck {

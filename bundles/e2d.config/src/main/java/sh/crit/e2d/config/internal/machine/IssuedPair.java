@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
 
 /** A certificate and its key that the node may issue and renew by itself. */
 final class IssuedPair {

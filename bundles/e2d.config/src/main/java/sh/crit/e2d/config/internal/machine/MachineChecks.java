@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.HostAddresses;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** The list of all checks of a configuration against this machine. */
 public record MachineChecks(

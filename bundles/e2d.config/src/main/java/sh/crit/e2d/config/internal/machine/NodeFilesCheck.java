@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Checks that the files of a node fit its user and its configuration. */
 public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Problems problems) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.config.Configuration;
@@ -17,6 +16,7 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.Address;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The addresses of an etcd that has outlived the previous e2d. They stay in force until the node is

@@ -9,9 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
@@ -20,6 +18,8 @@ import sh.crit.e2d.config.ValueTypes.BackupInterval;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and

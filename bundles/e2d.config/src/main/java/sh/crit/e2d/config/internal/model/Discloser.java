@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.Setting;
 import sh.crit.e2d.config.ValueTypes;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration.Disclosure;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /** Decides what strangers may see of a configuration. Text is withheld unless it is listed here. */
 public final class Discloser {

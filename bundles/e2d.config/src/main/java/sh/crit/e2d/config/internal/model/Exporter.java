@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.yaml.DocumentWriter;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /** Writes a configuration as one document that needs neither its environment nor its directory. */
 public final class Exporter {

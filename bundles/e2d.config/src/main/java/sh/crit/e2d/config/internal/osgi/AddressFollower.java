@@ -21,7 +21,7 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.machine.CertificateCheck;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.DiscoveredAddress;
-import sh.crit.e2d.spi.discovery.NodeAddress;
+import sh.crit.e2d.internal.node.NodeAddress;
 
 /** Applies the address that discovery selects to the running node. Thread-safe. */
 final class AddressFollower implements NodeAddress {

@@ -29,8 +29,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
@@ -46,10 +44,12 @@ import sh.crit.e2d.config.internal.external.ExternalEtcdFinder;
 import sh.crit.e2d.config.internal.external.ExternalEtcdWatch;
 import sh.crit.e2d.config.internal.model.Discloser;
 import sh.crit.e2d.config.internal.model.Exporter;
-import sh.crit.e2d.spi.discovery.NodeAddress;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.notice.WarningSource;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.NodeAddress;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Publishes the configuration to Config Admin and follows the file while the node runs. Activation

@@ -10,7 +10,7 @@ import sh.crit.e2d.common.text.ShellQuoting;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.edit.SettingChange;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
 
 /** The changes that were made in Config Admin, and that the file does not have yet. */
 record DirectChanges(List<SettingChange> all) {

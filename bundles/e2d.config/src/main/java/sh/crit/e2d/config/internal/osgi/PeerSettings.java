@@ -14,15 +14,15 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.command.Settings;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * Takes the values of undecided keys from the other nodes, so that a cluster keeps its size and its

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Runs checks at intervals, one after the other, on a thread of its own. */
 final class Poller implements AutoCloseable {

@@ -13,16 +13,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.config.internal.command.Settings;
 import sh.crit.e2d.config.internal.model.SharedSettings;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Warns while other nodes differ from this one in a setting that has to be the same. */
 @Component(immediate = true, service = WarningSource.class)

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
-import sh.crit.e2d.spi.crypto.CertificateIssuer;
-import sh.crit.e2d.spi.crypto.OwnHosts;
+import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.OwnHosts;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Determines the certificates that the node uses, and whether it issues them itself. */
 public final class CertificateValues {

@@ -8,12 +8,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Reads the keys of a companion, and finds those that contradict its promise to leave etcd alone.

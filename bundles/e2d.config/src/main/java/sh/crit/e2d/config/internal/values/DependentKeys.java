@@ -4,10 +4,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Reads the keys whose value depends on other keys or on the machine. For one load. */
 final class DependentKeys {

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.InterfaceAddresses.Candidate;
-import sh.crit.e2d.spi.discovery.NodeAddress.Mismatch;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 
 /**
  * Compares the current addresses of this machine with an answer of discovery.

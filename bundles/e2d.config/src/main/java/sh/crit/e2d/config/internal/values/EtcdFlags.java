@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueTypes.Listener;
@@ -22,6 +21,7 @@ import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /**
  * Reads the additional flags of etcd. Only etcd knows which flags exist, so it is asked before it

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -20,6 +19,7 @@ import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Items;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Determines the node's listening and advertised addresses. */
 final class NetworkValues {

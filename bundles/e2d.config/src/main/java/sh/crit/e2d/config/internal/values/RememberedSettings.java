@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
@@ -17,6 +16,7 @@ import sh.crit.e2d.config.Setting;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The keys whose default would weaken a node that had a value for them. A remembered value enters

@@ -2,11 +2,11 @@ package sh.crit.e2d.config.internal.values;
 
 import java.nio.file.Files;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Finds keys that need certificates which the node does not have. */
 final class TlsContradictions {

@@ -34,9 +34,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.internal.command.ConfigCommand;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.TextLayout;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
 
 /** The commands about settings, and direct changes, with the real Config Admin. */
 class SettingsOSGiTest extends PublisherFixture {

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.config.Configuration;
@@ -18,6 +17,7 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.Namespace;
 import sh.crit.e2d.config.internal.model.LiveUpdate;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Selects addresses on a machine with a droplet's interfaces and a few more, in a namespace. */
 class DiscoveredAddressTest {

@@ -6,13 +6,14 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.ClusterManager;
-import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.HealthChecksView;
-import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.osgi.NodeHealthView;
+import sh.crit.e2d.core.internal.osgi.Nodes;
+import sh.crit.e2d.internal.node.ClusterManager;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -22,7 +23,6 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
-import sh.crit.e2d.spi.notice.Triage;
 
 /** Runs the checks of this node, of a named one or of all. The result comes first. */
 @Component

@@ -7,18 +7,18 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.ClusterManager;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Nodes;
-import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.api.service.OrderView;
+import sh.crit.e2d.core.internal.osgi.Nodes;
+import sh.crit.e2d.internal.node.ClusterManager;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.Orders;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
-import sh.crit.e2d.spi.command.Orders;
 
 /** The orders that core carries out. Each has the name of its {@link Kind}. */
 @Component

@@ -8,17 +8,17 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
 
 /** Tells the state of the node. */
 @Component

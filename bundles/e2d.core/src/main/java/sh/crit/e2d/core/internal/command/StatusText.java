@@ -8,21 +8,21 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.Assessment;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.NodeStatusView.SnapshotView;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.NodeStatusView.SnapshotView;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.Triage;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
-import sh.crit.e2d.spi.notice.Triage;
 
 /**
  * Formats the state of a node: what it means for clients, what the node does, what it waits for,

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Finds the leases that a client would give up if its keep-alives were not answered. */
 final class ClientSessions {

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
  * Keeps a companion's cluster in a file, for its next start. One thread at a time may use it.

@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
  * Finds a member of somebody else's cluster to read from. One thread at a time may use it.

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
  * What a companion has seen of its cluster in one round.

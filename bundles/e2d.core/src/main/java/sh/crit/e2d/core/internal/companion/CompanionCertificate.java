@@ -9,7 +9,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.internal.crypto.CertificateView;
 
 /** Tells when the certificate ends with which a companion reaches etcd. Somebody else renews it. */
 final class CompanionCertificate {

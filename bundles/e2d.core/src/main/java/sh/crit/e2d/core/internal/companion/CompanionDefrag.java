@@ -14,9 +14,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.text.HumanText;
@@ -24,9 +21,12 @@ import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Plans a companion's defragmentation, for {@code e2d defrag} and in the maintenance window. */
 public final class CompanionDefrag {

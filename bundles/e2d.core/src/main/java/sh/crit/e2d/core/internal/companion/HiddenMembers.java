@@ -2,10 +2,10 @@ package sh.crit.e2d.core.internal.companion;
 
 import java.util.List;
 import java.util.Map;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * Recognizes members that this machine cannot ask, because they advertise only a shared URL. That

@@ -18,8 +18,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** One pass of a companion over the running members, under the cluster's lock. */
 final class RollingDefrag {

@@ -3,14 +3,7 @@ package sh.crit.e2d.core.internal.engine;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.OwnerInfo;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
@@ -18,6 +11,13 @@ import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.QuorumLossState;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /** Builds the message that this node gossips after each round. */
 final class Announcement {

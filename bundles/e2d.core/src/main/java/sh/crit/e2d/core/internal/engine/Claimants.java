@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Claimant.Intent;
-import sh.crit.e2d.spi.owner.Claimant.Role;
-import sh.crit.e2d.spi.owner.Party;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.Party;
 
 /** Describes this node to the owner of its store. */
 record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /**
  * Allows one change of the cluster at a time, whichever node makes it. Each change is planned for

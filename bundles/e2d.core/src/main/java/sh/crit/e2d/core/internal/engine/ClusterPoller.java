@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.brain.Fact;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /**
  * Reads the cluster with a quorum, through any member that answers. Used on the decision thread

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Fact;
-import sh.crit.e2d.spi.etcd.DataDirectory;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.data.DataDirectory;
 
 /**
  * Observes the local data directory. Reads the disk while etcd does not run, and asks etcd while it

@@ -3,9 +3,9 @@ package sh.crit.e2d.core.internal.engine;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
  * Decides when data that etcd refuses is corrupt. A disk, or the network before it, may fail for a

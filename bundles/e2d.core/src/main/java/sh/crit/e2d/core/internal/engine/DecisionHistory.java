@@ -9,12 +9,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * The last decisions, without repetitions, for {@code explain} and for the log. Written on the

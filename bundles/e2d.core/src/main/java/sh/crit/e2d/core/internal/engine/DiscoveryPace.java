@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
 
 /**
  * Keeps a waiting node within its cloud's rate limit. The node polls every five seconds for a

@@ -9,10 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.ExplanationView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.LocalNode;
@@ -23,6 +19,10 @@ import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.node.ExplanationView;
 
 /**
  * The control loop: observes, lets the brain decide, carries out at most one step, and tells the

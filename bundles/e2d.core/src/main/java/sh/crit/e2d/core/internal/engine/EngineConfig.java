@@ -8,11 +8,11 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.machine.LastMachine;
 import sh.crit.e2d.common.time.MaintenanceWindow;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The configuration of the engine.

@@ -3,15 +3,15 @@ package sh.crit.e2d.core.internal.engine;
 import java.time.Duration;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.core.internal.state.StateStore;
-import sh.crit.e2d.spi.etcd.DataDirectory;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.vitals.VitalsSource;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.data.DataDirectory;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.vitals.VitalsSource;
 
 /**
  * Everything that the engine works with.

@@ -1,8 +1,8 @@
 package sh.crit.e2d.core.internal.engine;
 
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * The engine's state after a decision, for other threads.

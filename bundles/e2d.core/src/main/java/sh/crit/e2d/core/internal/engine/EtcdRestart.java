@@ -10,12 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.common.process.StallDetector;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /**
  * Stops etcd and starts it again. A new version is watched until it serves. If it stops instead,

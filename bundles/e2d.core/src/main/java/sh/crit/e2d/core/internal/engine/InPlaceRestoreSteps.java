@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.MemberUrls;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /** Carries out the steps of a restore in place. Each saves before it acts. */
 final class InPlaceRestoreSteps {

@@ -5,10 +5,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
  * The state that an engine starts with: saved promises, node name and data directory.

@@ -5,10 +5,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 
 /**

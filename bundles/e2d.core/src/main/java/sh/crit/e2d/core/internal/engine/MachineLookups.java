@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Looks up the machines that the store's record names and the platform's list lacks. Used on the

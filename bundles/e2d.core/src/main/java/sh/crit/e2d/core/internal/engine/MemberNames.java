@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
  * Finds out whether the members and a new address among them can resolve each other's names. A

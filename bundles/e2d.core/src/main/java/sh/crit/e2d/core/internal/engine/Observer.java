@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdProcessState;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Keeps everything that an engine observes up to date in the background. Used on the decision

@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.OwnerInfo.State;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Finding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Claimant.Mark;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo.State;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Mark;
 
 /**
  * What a node knows about a replacement of its cluster, and how each event changes that. All

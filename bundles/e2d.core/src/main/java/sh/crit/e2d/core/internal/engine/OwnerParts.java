@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
-import sh.crit.e2d.spi.owner.StoreOwnership;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
  * What the engine needs to learn whose its store is.

@@ -5,20 +5,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.OwnerInfo;
-import sh.crit.e2d.api.model.Rewind;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Finding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
-import sh.crit.e2d.spi.owner.Claimant;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
 
 /**
  * Feeds the store's answers, the members' messages and {@code e2d takeover} into the {@link

@@ -7,15 +7,15 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Finding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.brain.Fact;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.StoreOwnership;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /**
  * Takes this node's turns in its store, and tells when the store counts as silent. Used on the

@@ -9,18 +9,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Turnover;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Keeps up to date what the platform says about this machine and the others. Used on the decision

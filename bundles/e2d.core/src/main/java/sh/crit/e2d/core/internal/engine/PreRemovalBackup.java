@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Makes a backup before a voter is removed. It runs in the background while the step is retried: a

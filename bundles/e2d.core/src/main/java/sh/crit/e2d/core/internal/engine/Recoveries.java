@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.QuorumLossState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /**
  * The recoveries that a node's data has gone through. A member that joined later learns them from

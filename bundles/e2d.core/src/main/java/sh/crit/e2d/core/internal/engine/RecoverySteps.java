@@ -9,14 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RecoveryBallot;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
  * Carries out the steps of a node that has lost its cluster: it goes on alone, or gives up its

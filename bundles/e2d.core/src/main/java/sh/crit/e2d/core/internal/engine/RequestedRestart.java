@@ -1,12 +1,12 @@
 package sh.crit.e2d.core.internal.engine;
 
 import java.util.List;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * What the nodes report while one of them restarts its etcd on purpose. Its engine decides nothing

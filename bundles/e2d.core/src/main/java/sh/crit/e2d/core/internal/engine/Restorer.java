@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
  * The backup functions that the engine needs. All calls block, so they are not made on the decision

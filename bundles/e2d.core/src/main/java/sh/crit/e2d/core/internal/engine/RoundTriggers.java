@@ -2,11 +2,11 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.brain.Decision;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Starts the engine's rounds: regularly, and at once when etcd or a peer changes. */
 final class RoundTriggers implements AutoCloseable {

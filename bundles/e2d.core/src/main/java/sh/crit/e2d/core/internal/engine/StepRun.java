@@ -2,9 +2,9 @@ package sh.crit.e2d.core.internal.engine;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.StateStore;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** One run of a step. It knows what was saved last, because a step may fail between two saves. */
 final class StepRun {

@@ -3,9 +3,9 @@ package sh.crit.e2d.core.internal.engine;
 import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Carries out one step, outside the decision thread. Right before it acts, each action checks again

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
  * Looks for signs of a successor while a start waits for them. Used on the decision thread only.

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.process.JavaInstallation;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Real time and real threads: one decision thread, and a few for blocking work. */
 public final class ThreadScheduler implements Scheduler, AutoCloseable {

@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /**
  * Carries an order out if it needs no confirmation, or if its plan is the one that the operator has
@@ -50,7 +50,7 @@ public final class Confirmations {
     return new OrderView(commandLine, true, "", log.record(commandLine, action));
   }
 
-  /** Like {@link sh.crit.e2d.api.service.NodeService#pastOrders}. */
+  /** Like {@link sh.crit.e2d.internal.node.NodeService#pastOrders}. */
   public List<PastOrderView> past() {
     return log.newestFirst();
   }

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.core.internal.engine.Engine;
-import sh.crit.e2d.spi.etcd.EtcdCluster.KeysHash;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.KeysHash;
 
 /**
  * Disarms etcd's alarm CORRUPT when the voters agree again, which etcd never does by itself. Only

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /**
  * Defragments the database of this node's member, as part of a restart. An etcd that defragments

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
-import sh.crit.e2d.spi.etcd.Lineage;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** Orders to restart the local etcd, with the current configuration or as another version. */
 final class EtcdOrders {

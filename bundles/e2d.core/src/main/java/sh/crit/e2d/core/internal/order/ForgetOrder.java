@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.Placement;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.StoppedMachines;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.Placement;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /**
  * Gives up the unreachable nodes and stopped machines that hold up a restore, where no platform

@@ -9,14 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** Orders about members of a cluster that has a quorum. */
 final class MemberOrders {

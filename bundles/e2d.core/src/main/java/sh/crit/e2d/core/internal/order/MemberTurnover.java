@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Tells whether a platform may be replacing or restarting the members one after the other. It takes

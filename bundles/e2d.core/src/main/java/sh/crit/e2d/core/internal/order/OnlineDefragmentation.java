@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Has a member that cannot be stopped defragment itself. It holds the requests of its own clients

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.PastOrderView;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** The last orders and their outcomes. Any thread. */
 final class OrderLog {

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.PastOrderView;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.HistoryQuestion;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
-import sh.crit.e2d.spi.standby.StandbyOrders;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
+import sh.crit.e2d.internal.standby.StandbyOrders;
 
 /**
  * Receives the operator's orders. Each call makes a new plan, and carries it out if it is the plan
@@ -156,12 +156,12 @@ public final class OrderService {
     return restore.prepare(order.backup());
   }
 
-  /** Like {@link sh.crit.e2d.api.service.NodeService#newerBackups}. */
+  /** Like {@link sh.crit.e2d.internal.node.NodeService#newerBackups}. */
   public List<String> newerBackups(String backup) throws E2dException {
     return restore.newerBackups(backup);
   }
 
-  /** Like {@link sh.crit.e2d.api.service.NodeService#order}. */
+  /** Like {@link sh.crit.e2d.internal.node.NodeService#order}. */
   public OrderView order(Order order, Consumer<String> progress) throws E2dException {
     PreparedOrder prepared =
         order.kind() == Order.Kind.RECOVER
@@ -180,7 +180,7 @@ public final class OrderService {
     return new PreparedOrder(plan.basis(), effects, plan.action(), plan.grave());
   }
 
-  /** Like {@link sh.crit.e2d.api.service.NodeService#pastOrders}. */
+  /** Like {@link sh.crit.e2d.internal.node.NodeService#pastOrders}. */
   public List<PastOrderView> past() {
     return confirmations.past();
   }

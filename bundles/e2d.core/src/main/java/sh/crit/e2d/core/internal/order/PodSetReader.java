@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.model.PodSet.Pod;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
+import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
-import sh.crit.e2d.spi.pods.Orchestrator;
 
 /** The StatefulSet of this node, if it has one, and what was last seen of it. Any thread. */
 public final class PodSetReader {

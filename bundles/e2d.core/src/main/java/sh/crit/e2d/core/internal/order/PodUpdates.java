@@ -8,17 +8,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.model.PodSet.Pod;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Rollout;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * Carries out what {@link Rollout} decides. A move is decided again under the cluster's lock, which

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /**
  * Makes the backup before an order that cannot be undone. It reads the etcd of the node that

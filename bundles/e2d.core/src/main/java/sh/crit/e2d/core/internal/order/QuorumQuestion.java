@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.spi.owner.StoreOwnership;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 
 /** Asks through the backup store whether the members that a recovery would give up still serve. */
 record QuorumQuestion(NodeControl control) {

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.CompetingNodes;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /**
  * Continues a cluster with this node's data alone, when the operator knows that the others are

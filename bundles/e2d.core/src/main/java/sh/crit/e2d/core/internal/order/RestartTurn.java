@@ -3,10 +3,10 @@ package sh.crit.e2d.core.internal.order;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.core.internal.engine.Turn;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** This node's {@link Turn} for the restart of an etcd, which also heeds pods that are to end. */
 final class RestartTurn implements AutoCloseable {

@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.BackupProblems;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.text.HumanText;
@@ -22,10 +15,17 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
 import sh.crit.e2d.core.internal.engine.RestoreOffers;
 import sh.crit.e2d.core.internal.engine.Restorer;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.etcd.Lineage;
-import sh.crit.e2d.spi.order.OversizedBackup;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.order.OversizedBackup;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /** Restores a backup in place of the running cluster. */
 final class RestoreOrder {

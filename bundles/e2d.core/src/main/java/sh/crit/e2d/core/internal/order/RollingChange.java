@@ -8,10 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Observation;
@@ -21,9 +17,13 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /**
  * Changes how the local etcd runs, on one node at a time: takes the cluster's lock, moves

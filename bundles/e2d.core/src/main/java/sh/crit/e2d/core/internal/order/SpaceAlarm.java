@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * Lifts etcd's alarm of a full database when there is room again, and explains one that returns.

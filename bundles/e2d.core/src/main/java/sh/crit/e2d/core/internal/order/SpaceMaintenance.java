@@ -12,19 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.brain.DatabaseGrowth;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.notice.CodedWarnings;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
  * Looks after the space in etcd's database. Each node defragments its own member, one after the

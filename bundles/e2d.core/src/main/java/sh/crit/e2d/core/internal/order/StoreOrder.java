@@ -2,13 +2,13 @@ package sh.crit.e2d.core.internal.order;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.RestoreTrace;
-import sh.crit.e2d.api.model.StoreStanding;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** Lets nodes go on that wait because another cluster owns their backup store. */
 record StoreOrder(NodeControl control) {

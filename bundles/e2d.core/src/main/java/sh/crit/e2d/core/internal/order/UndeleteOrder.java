@@ -5,9 +5,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
 
 /**
  * Checks that the cluster takes writes, and lets another bundle plan which keys come back. It takes

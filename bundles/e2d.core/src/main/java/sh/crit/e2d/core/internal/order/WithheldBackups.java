@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.BackupState.Choice;
 import sh.crit.e2d.core.internal.engine.Restorer;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.BackupState.Choice;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** Lets nodes without a cluster restore a backup that they refuse until an operator orders it. */
 final class WithheldBackups {

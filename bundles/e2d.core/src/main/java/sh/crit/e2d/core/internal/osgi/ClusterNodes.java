@@ -13,18 +13,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.HealthChecksView;
-import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Nodes;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.engine.MemberNames;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeService;
 
 /**
  * Asks the other nodes for their health and for restarts, and answers the same questions from them.

@@ -1,7 +1,7 @@
 package sh.crit.e2d.core.internal.osgi;
 
-import static sh.crit.e2d.spi.notice.Loop.BRIEF;
-import static sh.crit.e2d.spi.notice.Loop.LASTING;
+import static sh.crit.e2d.internal.runtime.Loop.BRIEF;
+import static sh.crit.e2d.internal.runtime.Loop.LASTING;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,13 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.service.DoctorView.Finding;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.common.machine.NodeMemory;
@@ -38,10 +33,15 @@ import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
 import sh.crit.e2d.core.internal.state.RememberingStateStore;
 import sh.crit.e2d.core.internal.state.StateStore;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.standby.StandbyControl;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.standby.StandbyControl;
+import sh.crit.e2d.internal.standby.StandbyView;
 
 /** Builds the parts of core from the services and the configuration, and starts and ends them. */
 final class CoreAssembly implements AutoCloseable {

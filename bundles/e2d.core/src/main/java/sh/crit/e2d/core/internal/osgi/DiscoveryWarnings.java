@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.ProviderState;
 import sh.crit.e2d.core.internal.osgi.ProviderDiscovery.Selection;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Words the problems of discovery that need the operator. */
 final class DiscoveryWarnings {

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeInfo;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.Endpoints;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.standby.StandbyHost;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.standby.StandbyHost;
 
 /** Answers the standby's questions about a node from its engine. */
 final class EngineHost implements StandbyHost {

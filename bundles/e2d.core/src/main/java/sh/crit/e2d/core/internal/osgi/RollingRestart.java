@@ -12,12 +12,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.order.Order;
 
 /**
  * Restarts the cluster's etcds one after the other. Each node restarts its own, after checking that

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.core.internal.engine.Discovery;
 import sh.crit.e2d.core.internal.engine.Platform;
-import sh.crit.e2d.spi.discovery.NodeAddress;
-import sh.crit.e2d.spi.discovery.NodeAddress.Mismatch;
+import sh.crit.e2d.internal.node.DiscoveryView;
+import sh.crit.e2d.internal.node.NodeAddress;
+import sh.crit.e2d.internal.node.NodeAddress.Mismatch;
 import sh.crit.e2d.spi.discovery.PartialAnswer;
 
 /**

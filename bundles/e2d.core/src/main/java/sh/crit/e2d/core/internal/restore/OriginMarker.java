@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Tells where a restored cluster comes from, so that its backups replace those of the former one.

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
-import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /** Fetches a database from this node's own store, by the rules that its founders have agreed on. */
 record OwnStore(

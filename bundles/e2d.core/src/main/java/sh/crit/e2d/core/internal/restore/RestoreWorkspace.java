@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.cluster.Ballot;
 
 /**
  * Holds the files of a restore until they are complete. Leftovers of an earlier attempt can be made

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /** The restores that this node works on for its cluster. Safe for several threads. */
 final class RunningRestores {

@@ -21,19 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
-import sh.crit.e2d.spi.gossip.Questions.Asker;
-import sh.crit.e2d.spi.gossip.Questions.Responder;
-import sh.crit.e2d.spi.snapshot.Backups;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Asker;
+import sh.crit.e2d.internal.gossip.Questions.Responder;
+import sh.crit.e2d.internal.snapshot.Backups;
 
 /**
  * The database of a backup that this node can read. It is unpacked and verified once, for this

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Makes backups before risky steps. It never replaces a newer backup, and deletes no old one. */
 public final class StoreBackup implements PreChangeBackup {

@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.RestoreTerms;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.core.internal.restore.RestoreSurvey.State;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.gossip.Questions.Outcome;
-import sh.crit.e2d.spi.gossip.Questions.Reply;
-import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
+import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
+import sh.crit.e2d.internal.standby.Standbys;
 
 /**
  * Decides the {@link RestoreTerms} of a ballot before this node promises it. The proposer decides

@@ -3,10 +3,10 @@ package sh.crit.e2d.core.internal.restore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.RestoreTerms;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
-import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.internal.standby.Standbys;
 
 /** How a restore makes up for what has happened since its backup. */
 final class TimeShift {

@@ -3,10 +3,10 @@ package sh.crit.e2d.core.internal.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
  * The cluster's alarms. While one is active, etcd accepts no writes although all members are

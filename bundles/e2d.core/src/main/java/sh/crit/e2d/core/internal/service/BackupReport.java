@@ -3,12 +3,12 @@ package sh.crit.e2d.core.internal.service;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.HealthChecksView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.NodeStatusView.BackupHealth;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Describes the state of the backups for status and health. */
 public final class BackupReport {

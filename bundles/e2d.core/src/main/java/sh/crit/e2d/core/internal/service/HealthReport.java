@@ -7,20 +7,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.HealthChecksView;
-import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.Triage;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Triage;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Checks the node now instead of reporting the last observation. */
 public final class HealthReport {

@@ -8,16 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /** Asks each member for its own status. */
 public final class MemberReport {

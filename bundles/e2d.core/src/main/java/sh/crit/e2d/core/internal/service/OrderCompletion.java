@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Rewind;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
-import sh.crit.e2d.api.service.RestoreView;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**
  * Waits until the node has done what it accepted. The engine carries out some orders after they

@@ -2,11 +2,11 @@ package sh.crit.e2d.core.internal.service;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Checks whether the other members use the right address of this one. etcd takes peer addresses

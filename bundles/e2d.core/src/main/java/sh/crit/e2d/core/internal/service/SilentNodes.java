@@ -2,12 +2,12 @@ package sh.crit.e2d.core.internal.service;
 
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.MemberUrls;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Finds members whose etcd answers while their e2d does not. */
 final class SilentNodes {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /**
  * Finds members that are far behind by their revisions alone, so also those whose node measures

@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Keeps the memory in a file with one value per line, which exists only while a store is

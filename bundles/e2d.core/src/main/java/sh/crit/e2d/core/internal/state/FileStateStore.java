@@ -10,15 +10,15 @@ import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.Placement;
-import sh.crit.e2d.api.model.RecoveryRecord;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.Placement;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.

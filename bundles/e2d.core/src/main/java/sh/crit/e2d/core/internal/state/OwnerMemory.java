@@ -9,7 +9,7 @@ public interface OwnerMemory {
    *
    * @param store a digest of the store's URL; empty without a store
    * @param cluster that of this node's data
-   * @param servedMillis see {@link sh.crit.e2d.spi.owner.Claimant.Past}
+   * @param servedMillis see {@link sh.crit.e2d.internal.owner.Claimant.Past}
    * @param startedMillis likewise
    * @param replacedBy the owner that keeps this data from starting until a command; or empty
    * @param stopped whether a majority of the voters has found that the cluster must stop

@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.core.internal.BenchEtcds;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 /** Each test begins with a companion that has found three members through the first. */
 class ClusterTrackerTest {

@@ -11,13 +11,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.service.MemberReport;
 import sh.crit.e2d.core.internal.service.Stragglers;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.notice.Notice;
 
 class HiddenMembersTest {
   @ParameterizedTest

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.OwnerInfo;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
 
 /** What a node tells its peers about its data. */
 class AnnouncementTest {

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.api.model.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 class DataRefusalsTest {
   private final DataRefusals refusals = new DataRefusals();

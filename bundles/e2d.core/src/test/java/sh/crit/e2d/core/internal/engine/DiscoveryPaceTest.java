@@ -14,11 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.model.CloudMachine;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.RecoveryBallot;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
@@ -28,6 +25,9 @@ import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** An engine without a quorum, whose cloud asks for 24 seconds between requests. */

@@ -8,9 +8,9 @@ import static sh.crit.e2d.core.internal.BenchEtcds.voter;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 class EndpointsTest {
   private static final Optional<DataDescriptor> DATA = Optional.of(Observations.intact(false));

@@ -7,9 +7,9 @@ import static sh.crit.e2d.core.internal.BenchEtcds.voter;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /** A removal made by another member is persisted in the only voter's log. */
 class LastVoterTest {

@@ -13,10 +13,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.CloudMachine.State;
-import sh.crit.e2d.api.model.RestoreTrace;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.core.internal.HandScheduler;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
 
 class MachineLookupsTest {
   private static final List<CloudMachine> LISTED =

@@ -11,14 +11,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.Placement;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.core.internal.state.FileStateStore;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Placement;
+import sh.crit.e2d.internal.order.Order;
 
 /** What a node saves about machines that are gone, and what it no longer asks them. */
 class PlacementsTest {

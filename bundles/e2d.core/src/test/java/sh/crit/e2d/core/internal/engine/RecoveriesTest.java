@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.FoundingRecord;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.RecoveryBallot;
-import sh.crit.e2d.api.model.RecoveryRecord;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
 
 /** A recovery is never forgotten, and all members learn of it. */
 class RecoveriesTest {

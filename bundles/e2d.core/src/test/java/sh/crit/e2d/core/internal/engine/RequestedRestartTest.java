@@ -12,15 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.notice.Notice;
 
 /** {@code /ready}, {@code e2d status} and gossip all report the status in the engine's snapshot. */
 class RequestedRestartTest {

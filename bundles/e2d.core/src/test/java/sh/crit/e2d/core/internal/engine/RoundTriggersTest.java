@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.notice.Notice;
 
 class RoundTriggersTest {
   private static final Duration SHORT = Duration.ofMillis(50);

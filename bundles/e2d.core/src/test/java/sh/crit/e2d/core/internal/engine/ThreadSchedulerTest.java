@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Whatever happens to background work, its caller gets a result or a failure. */
 class ThreadSchedulerTest {

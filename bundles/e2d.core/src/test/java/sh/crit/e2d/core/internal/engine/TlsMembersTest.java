@@ -10,8 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.core.internal.BenchEtcds;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Members that could not connect to a new one would never bring it up to date. */
 class TlsMembersTest {

@@ -11,10 +11,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /** Automatic removals and operators' orders exclude each other. */
 class TurnStepsTest {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.order.Order.Kind;
 
 /** The operator orders a new, empty cluster. */
 class BootstrapOrderTest {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /** Member 1 is the node's own, and leads. */
 class CorruptionAlarmTest {

@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.gossip.Questions.Responder;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.gossip.Questions.Responder;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.Order.Kind;
 
 /** Member 1 is the node's own, and leads. */
 class DefragOrderTest {

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.core.internal.BenchProgram;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.order.OrderView;
 
 /** An etcd version is checked before anything is changed. The members run 3.5.33. */
 class EtcdOrdersTest {

@@ -8,7 +8,7 @@ import static sh.crit.e2d.core.internal.BenchEtcds.voter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.MachineInfo;
+import sh.crit.e2d.internal.cluster.MachineInfo;
 
 class MemberTurnoverTest {
   private final MemberTurnover turnover = new MemberTurnover();

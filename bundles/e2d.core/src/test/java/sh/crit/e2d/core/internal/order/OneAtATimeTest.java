@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.order.Order.Kind;
 
 /**
  * Orders that change the cluster are carried out one after the other, on whichever node they are

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.PastOrderView;
+import sh.crit.e2d.internal.order.PastOrderView;
 
 class OrderLogTest {
   private final OrderLog log = new OrderLog(InstantSource.fixed(Instant.EPOCH));

@@ -14,17 +14,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.PodSet;
-import sh.crit.e2d.api.model.PodSet.Pod;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.internal.cluster.PodSet.Pod;
+import sh.crit.e2d.internal.node.Orchestrator;
+import sh.crit.e2d.internal.order.Order;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
-import sh.crit.e2d.spi.pods.Orchestrator;
 
 /** This node is the pod p-1 and leads; p-2 and p-0 have the members 2 and 3. */
 class PodUpdatesTest {

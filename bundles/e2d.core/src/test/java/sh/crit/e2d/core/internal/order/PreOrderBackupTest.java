@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.order.Order.Kind;
 
 /** Orders that cannot be undone start with a backup, unless the operator opts out. */
 class PreOrderBackupTest {

@@ -12,17 +12,17 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.order.Order;
 
 /**
  * What the operator is told before a cluster continues with one copy of the data, and when the

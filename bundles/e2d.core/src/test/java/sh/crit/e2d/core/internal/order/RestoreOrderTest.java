@@ -14,19 +14,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Rewind;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /** The conditions for restoring a backup over a running cluster, and what is saved then. */
 class RestoreOrderTest {

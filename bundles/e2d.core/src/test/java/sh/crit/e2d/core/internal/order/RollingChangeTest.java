@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.Order.Kind;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.order.Order.Kind;
 
 /** An etcd is restarted only while the other members can serve without it. */
 class RollingChangeTest {

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Member 1 is the node's own. */
 class SpaceMaintenanceTest {

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
-import sh.crit.e2d.spi.standby.StandbyOrders;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
+import sh.crit.e2d.internal.standby.StandbyOrders;
 
 /** Which clusters take an undeletion, and what is noted of it. */
 class UndeleteOrderTest {

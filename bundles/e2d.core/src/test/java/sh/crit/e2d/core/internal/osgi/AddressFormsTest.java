@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.spi.crypto.OwnHosts;
+import sh.crit.e2d.internal.crypto.OwnHosts;
 
 class AddressFormsTest {
   /** Debian has its own name at 127.0.1.1, so this node would take itself for another one. */

@@ -15,13 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.service.NodeHealthView;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /** Node n1 asks other nodes, whose replies come from a table. */
 class ClusterNodesTest {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.PeerSighting;
+import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** After a move to another network, or new leases of DHCP for all nodes. */

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.service.DiscoveryView;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
+import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** A failing provider is asked less often, and its last failure is repeated meanwhile. */

@@ -15,16 +15,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.service.NodeHealthView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
 
 /** Node n1 asks n2 and n3 to restart. Their replies come from a table. */
 class RollingRestartTest {

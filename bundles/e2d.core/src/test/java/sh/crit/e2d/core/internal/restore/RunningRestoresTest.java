@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
 /** What the status says while a restore runs, by a clock that the test moves. */
 class RunningRestoresTest {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.node.HealthChecksView;
 
 /** If all members run but accept no writes, the cluster is not healthy. */
 class AlarmsTest {

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.HealthChecksView;
 
 /** The manual lists all health checks, in their order. */
 class ChecksPageTest {

@@ -11,16 +11,16 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.api.service.HealthChecksView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.node.HealthChecksView;
+import sh.crit.e2d.internal.standby.StandbyView;
 
 /** What a node reports about paused and leaving nodes, and about its own membership. */
 class HeldNodesTest {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
 import sh.crit.e2d.core.internal.BenchEtcds;
+import sh.crit.e2d.internal.cluster.Member;
 
 class MemberReportTest {
   private final BenchEtcds etcds = new BenchEtcds();

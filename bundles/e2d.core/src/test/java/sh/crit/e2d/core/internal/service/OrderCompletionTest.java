@@ -12,11 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Rewind;
-import sh.crit.e2d.api.service.Order;
-import sh.crit.e2d.api.service.OrderView;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Observation;
@@ -24,6 +19,11 @@ import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
 
 class OrderCompletionTest {
   private final Deque<EngineState> states = new ArrayDeque<>();

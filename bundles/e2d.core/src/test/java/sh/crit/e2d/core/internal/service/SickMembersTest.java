@@ -15,17 +15,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.Ailment.Cause;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealingCause;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.node.HealingCause;
 
 /** What n1 says about three members whose nodes it does not hear. */
 class SickMembersTest {

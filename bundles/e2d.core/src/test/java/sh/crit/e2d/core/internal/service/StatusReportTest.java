@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.FoundingRecord;
-import sh.crit.e2d.api.model.RestoreTerms;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
-import sh.crit.e2d.spi.standby.Standbys;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
+import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
+import sh.crit.e2d.internal.standby.Standbys;
 
 class StatusReportTest {
   private static final Instant RESTORED = Instant.parse("2026-12-01T00:00:00Z");

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.RecoveryRecord;
-import sh.crit.e2d.api.model.RestoreTerms;
 import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 class FileStateStoreTest {
   private static final Ballot BALLOT =

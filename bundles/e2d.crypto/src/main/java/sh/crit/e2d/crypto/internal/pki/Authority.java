@@ -34,7 +34,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.operator.DefaultSignatureAlgorithmIdentifierFinder;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.crypto.internal.PlatformSigner;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
 
 /**
  * A certificate authority with its key.

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateFiles;
 
 /** Creates a CA and the certificates that it issues, if they are missing. */
 @Component(service = CertificateFiles.class)

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
  * Issues and renews the certificates of a node, if they are its own, and reports the state of all.

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Monitors, issues and renews the node's certificates, if any are configured. */
 @Component(

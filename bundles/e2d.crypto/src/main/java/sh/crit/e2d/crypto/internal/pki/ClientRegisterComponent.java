@@ -18,19 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.ClientCertificates;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.api.service.WarningCode;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.ClientCertificates;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.standby.StandbyView;
 
 /**
  * Connects the list of clients' certificates with etcd, and offers it to commands and monitoring.

@@ -14,8 +14,8 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.spi.crypto.CertificateFiles;
-import sh.crit.e2d.spi.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateIssuer;
 
 /** Issues and renews certificates for the commands, without a running node. */
 public final class FileIssuer implements CertificateIssuer {

@@ -9,7 +9,7 @@ import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.util.IPAddress;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.OwnHosts;
+import sh.crit.e2d.internal.crypto.OwnHosts;
 
 /** Converts names and addresses for certificates. */
 final class Hosts {

@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import org.bouncycastle.util.IPAddress;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
-import sh.crit.e2d.spi.crypto.OwnHosts;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.internal.crypto.OwnHosts;
 
 /**
  * A certificate that this node issues to itself. A renewed certificate keeps its key and replaces

@@ -12,10 +12,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.CertificateView;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
-import sh.crit.e2d.spi.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateView;
 
 /**
  * The certificate of a client on this machine, which the configuration names. One thread at a time.

@@ -7,7 +7,7 @@ import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
 
 /**
  * Whom certificates name.

@@ -3,8 +3,8 @@ package sh.crit.e2d.crypto.internal.seal;
 import java.io.IOException;
 import java.util.Objects;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.OpenedInputStream;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.OpenedInputStream;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** Returns decrypted data in pieces. After a failure all further reads fail. */
 abstract class CheckedStream extends OpenedInputStream {

@@ -3,8 +3,8 @@ package sh.crit.e2d.crypto.internal.seal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** The header of the Go version's format. */
 final class E2dFormat {

@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import java.util.Objects;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
 
 /** Writes the Go version's format, which uses one key for encryption and authentication. */
 public final class E2dSealingStream extends FinishingOutputStream {

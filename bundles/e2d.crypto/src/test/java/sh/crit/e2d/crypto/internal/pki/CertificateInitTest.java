@@ -36,9 +36,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Report;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Request;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.CertificateFiles.Report;
+import sh.crit.e2d.internal.crypto.CertificateFiles.Request;
 
 @Tag("long")
 class CertificateInitTest {

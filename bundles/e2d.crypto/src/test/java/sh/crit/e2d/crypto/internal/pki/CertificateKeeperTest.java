@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.service.CertificateView;
+import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.testkit.net.TestPki;
 
 class CertificateKeeperTest {

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.ClientCertificateView;
-import sh.crit.e2d.spi.crypto.CertificateIssuer.Signed;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.internal.crypto.CertificateIssuer.Signed;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.crypto.ClientCertificateView;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** What the nodes of a cluster remember together. */
 class ClientRegisterTest implements ClientRegister.SharedList {

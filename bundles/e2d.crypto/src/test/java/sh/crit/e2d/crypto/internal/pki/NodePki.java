@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Request;
-import sh.crit.e2d.spi.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.CertificateFiles.Request;
+import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.CertificateView;
 
 /** The certificates of a node in a test's directory, with a clock that the test sets. */
 final class NodePki extends Clock {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Watching;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Checks a file at intervals, and reports a change once the file stays the same. Unlike the

@@ -11,7 +11,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
@@ -33,7 +33,7 @@ final class AuthStatusCall {
 
   private AuthStatusCall() {}
 
-  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#askAuthVersion}. */
+  /** Implements {@link sh.crit.e2d.internal.etcd.client.EtcdContent#askAuthVersion}. */
   static long version(Channel channel) {
     StatusResponse status =
         MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.MemberUrls;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * Chooses one client URL for each member that advertises several. The others may belong to a load

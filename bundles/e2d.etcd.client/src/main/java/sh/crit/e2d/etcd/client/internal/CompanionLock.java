@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /**
  * The cluster's lock for companions, which share nothing but etcd. It also works in a full

@@ -15,9 +15,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.data.internal.AuthReader;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdContent.Proof;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Proof;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /** Reads, hashes and marks the content of clusters, over connections that another object owns. */
 final class ContentClient implements EtcdContent {

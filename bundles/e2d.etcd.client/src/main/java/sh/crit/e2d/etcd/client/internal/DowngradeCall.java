@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * etcd's method {@code Downgrade}, and what a member's status says about downgrades. jetcd's

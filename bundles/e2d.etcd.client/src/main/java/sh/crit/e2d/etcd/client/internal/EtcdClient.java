@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
@@ -19,15 +18,16 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.program.RunningFlags;
 import sh.crit.e2d.etcd.internal.tls.ClientTls;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdRecords;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Provides all clients of etcd over the same connections. */
 public final class EtcdClient implements AutoCloseable {

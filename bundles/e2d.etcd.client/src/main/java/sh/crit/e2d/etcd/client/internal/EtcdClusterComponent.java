@@ -12,23 +12,23 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdRecords;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /** Registers the services that talk to members, over one set of connections. */
 @Component(configurationPid = "sh.crit.e2d.etcd", configurationPolicy = ConfigurationPolicy.REQUIRE)

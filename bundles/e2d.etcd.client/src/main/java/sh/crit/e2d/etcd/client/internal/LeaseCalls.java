@@ -34,8 +34,8 @@ import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.LiveLease;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /** Calls about the leases of clients, on one member. */
 public final class LeaseCalls {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdLock.Hold;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
  * A lock: a key that is bound to a lease. Renewing it binds the key to a new lease, in a

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
  * Identifies the process that holds the cluster's lock, in a suffix of the claim. Only one e2d runs

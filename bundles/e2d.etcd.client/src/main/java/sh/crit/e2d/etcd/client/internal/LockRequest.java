@@ -10,7 +10,7 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import java.util.function.UnaryOperator;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Builds the transactions that take and renew a lock. */
 final class LockRequest {

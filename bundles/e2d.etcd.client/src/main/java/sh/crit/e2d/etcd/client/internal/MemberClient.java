@@ -31,7 +31,7 @@ import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /**
  * jetcd's client for one member, with its connection. It serves one caller at a time; any thread

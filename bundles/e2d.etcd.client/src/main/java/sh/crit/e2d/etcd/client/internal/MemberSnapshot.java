@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /** A stream of a member's snapshot. It only reaches its regular end if the snapshot is complete. */
 final class MemberSnapshot extends InputStream implements EtcdContent.Snapshot {

@@ -7,11 +7,11 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.client.MemberUrl;
 import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Asks the peer port of a member whose client port gives no answer.
@@ -22,7 +22,7 @@ record PeerProbe(PemFiles pem) {
   private static final Logger LOGGER = LoggerFactory.getLogger(PeerProbe.class);
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdCluster#answersPeers}. */
+  /** See {@link sh.crit.e2d.internal.etcd.client.EtcdCluster#answersPeers}. */
   boolean answers(Member member, long clusterId, boolean proxied) {
     return member.peerUrls().stream().anyMatch(url -> answersAt(url, clusterId))
         && (proxied || member.clientUrls().stream().noneMatch(PeerProbe::acceptsConnections));

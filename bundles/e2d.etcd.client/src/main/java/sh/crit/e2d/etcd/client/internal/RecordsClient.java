@@ -15,8 +15,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.data.internal.SliceReader;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** Reads the records of the own member from its file, and single keys from any member. */
 final class RecordsClient implements EtcdRecords {

@@ -17,9 +17,9 @@ import sh.crit.e2d.etcd.client.internal.changes.StandbyDatabase;
 import sh.crit.e2d.etcd.client.internal.changes.StandbyKeys;
 import sh.crit.e2d.etcd.client.internal.changes.StandbyLeases;
 import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.LastSessions;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /** The calls for standbys and their primaries, over connections that another object owns. */
 final class StandbyClient implements EtcdStandby {

@@ -14,7 +14,7 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.ClientTls;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 
 /** Reads users and roles, over connections that another object owns. */
 final class UsersClient implements EtcdUsers {

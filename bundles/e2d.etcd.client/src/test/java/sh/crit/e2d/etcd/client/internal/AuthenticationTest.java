@@ -22,9 +22,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Feed;
-import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Feed;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
 

@@ -17,7 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.client.internal.ScriptedMember.Answer;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 
 /**
  * However a member aborts a snapshot, the error is one line, and the snapshot never passes as

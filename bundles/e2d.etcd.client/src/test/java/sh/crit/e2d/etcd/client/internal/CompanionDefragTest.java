@@ -34,19 +34,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
 import sh.crit.e2d.core.internal.order.OrderWait;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdLock.Answer;
-import sh.crit.e2d.spi.etcd.EtcdLock.Hold;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock.Answer;
+import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
+import sh.crit.e2d.internal.order.PreparedOrder;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A companion's defragmentation and its lock, with the real client and real etcds. */

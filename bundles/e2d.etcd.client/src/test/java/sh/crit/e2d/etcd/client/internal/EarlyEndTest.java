@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 
 /**
  * A member that ends the answer with an OK status too early, which no real one can be made to do.

@@ -28,9 +28,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
 

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdLock.Answer;
-import sh.crit.e2d.spi.etcd.EtcdLock.Hold;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock.Answer;
+import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
 import sh.crit.e2d.testkit.etcd.Etcdctl;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdContent.Snapshot;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 class ReactionTest {

@@ -1,7 +1,7 @@
 package sh.crit.e2d.etcd.client.internal;
 
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
 
 /** Clients for the tests of other packages. */
 public final class TestClients {

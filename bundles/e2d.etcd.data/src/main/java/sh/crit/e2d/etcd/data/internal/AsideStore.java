@@ -16,8 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileTree;
@@ -25,6 +23,8 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 /** Moves member data into a directory of its own instead of deleting it. */
 final class AsideStore {
@@ -41,7 +41,7 @@ final class AsideStore {
     this.retention = new AsideRetention(files.aside());
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.DataDirectory#moveAside}. */
+  /** See {@link sh.crit.e2d.internal.etcd.data.DataDirectory#moveAside}. */
   Path take(String reason) throws E2dException {
     AsideName name = AsideName.of(clock.instant(), reason);
     Path target = null;
@@ -74,7 +74,7 @@ final class AsideStore {
     return target;
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.DataDirectory#makeRoom}. */
+  /** See {@link sh.crit.e2d.internal.etcd.data.DataDirectory#makeRoom}. */
   Optional<String> makeRoom() {
     DiskReserve reserve = DiskReserve.of(files.home(), files.database().toFile().length());
     if (retention.giveWay(reserve, 0)) {

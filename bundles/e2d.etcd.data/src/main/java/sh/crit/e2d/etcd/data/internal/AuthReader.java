@@ -26,12 +26,14 @@ public final class AuthReader {
 
   private AuthReader() {}
 
-  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#authVersion(Path)}. */
+  /** Implements {@link sh.crit.e2d.internal.etcd.client.EtcdContent#authVersion(Path)}. */
   public static long version(Path database) throws E2dException {
     return read(database).version();
   }
 
-  /** Implements {@link sh.crit.e2d.spi.etcd.EtcdContent#authVersion(Path, long, long)}. */
+  /**
+   * Implements {@link sh.crit.e2d.internal.etcd.client.EtcdContent#authVersion(Path, long, long)}.
+   */
   public static long versionAfter(Path database, long revision, long index) throws E2dException {
     long begin = System.nanoTime();
     for (long waited = 0; waited < PATIENCE.toNanos(); waited = System.nanoTime() - begin) {

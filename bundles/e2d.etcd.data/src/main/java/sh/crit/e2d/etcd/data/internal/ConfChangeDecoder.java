@@ -3,9 +3,9 @@ package sh.crit.e2d.etcd.data.internal;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Decodes raft's membership changes. etcd writes the member as JSON into their context. */
 final class ConfChangeDecoder {

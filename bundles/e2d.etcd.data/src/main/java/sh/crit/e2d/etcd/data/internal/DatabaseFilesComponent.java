@@ -2,8 +2,8 @@ package sh.crit.e2d.etcd.data.internal;
 
 import java.nio.file.Path;
 import org.osgi.service.component.annotations.Component;
-import sh.crit.e2d.spi.etcd.DatabaseFiles;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /** Reads any database file. It needs no configuration, so it also serves without a node. */
 @Component

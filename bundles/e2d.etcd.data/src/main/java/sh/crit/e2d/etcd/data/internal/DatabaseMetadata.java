@@ -2,7 +2,7 @@ package sh.crit.e2d.etcd.data.internal;
 
 import java.util.List;
 import java.util.Set;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * The metadata in etcd's database.

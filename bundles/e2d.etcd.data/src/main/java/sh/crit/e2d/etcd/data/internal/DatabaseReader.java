@@ -10,11 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.bbolt.BoltBucket;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** Reads the metadata that e2d needs from etcd's database, however large it is. */
 public final class DatabaseReader {

@@ -11,14 +11,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
-import sh.crit.e2d.spi.etcd.DataDirectory;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.etcd.data.DataDirectory;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** The data directory of this node's etcd. */
 @Component(

@@ -3,9 +3,9 @@ package sh.crit.e2d.etcd.data.internal;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** What a member's files tell about its log, without reading an entry. */
 public final class LogUse {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * The JSON format of a member in etcd's database and log: {@code {id, peerURLs, isLearner, name,

@@ -1,7 +1,7 @@
 package sh.crit.e2d.etcd.data.internal;
 
 import java.util.List;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.Member;
 
 /** What an entry of the log changes in the list of members. */
 sealed interface MembershipChange {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.MembershipChange.Add;
 import sh.crit.e2d.etcd.data.internal.MembershipChange.Promote;
 import sh.crit.e2d.etcd.data.internal.MembershipChange.Publish;
@@ -16,6 +15,7 @@ import sh.crit.e2d.etcd.data.internal.MembershipChange.Readdress;
 import sh.crit.e2d.etcd.data.internal.MembershipChange.Remove;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Replays the membership changes of the log. A change that etcd refuses is committed like any

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Finds the requests by which a started member publishes its name. They have three forms: a bare

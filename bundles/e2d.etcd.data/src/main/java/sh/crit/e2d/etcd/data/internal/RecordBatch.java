@@ -12,10 +12,10 @@ import java.util.List;
 import sh.crit.e2d.common.bbolt.BoltBucket;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Consecutive records that were copied from the file at once. It is filled again and again, so that

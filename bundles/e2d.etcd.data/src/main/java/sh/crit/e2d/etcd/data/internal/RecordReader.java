@@ -21,9 +21,9 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 
 /** Reads the records of a database in the batches of {@link LiveFile}. */
 public final class RecordReader implements DatabaseRecords {

@@ -13,10 +13,10 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Slice;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** Digests one slice of a database that etcd is writing to, in the batches of {@link LiveFile}. */
 public final class SliceReader {
@@ -32,7 +32,7 @@ public final class SliceReader {
   private final long mostRecords;
   private final long mostBytes;
 
-  /** The arguments are those of {@link sh.crit.e2d.spi.etcd.EtcdRecords#slice}. */
+  /** The arguments are those of {@link sh.crit.e2d.internal.etcd.client.EtcdRecords#slice}. */
   public SliceReader(Path database, Position to, long mostRecords, long mostBytes) {
     this.path = database;
     this.revisions = new DatabaseReader(database);

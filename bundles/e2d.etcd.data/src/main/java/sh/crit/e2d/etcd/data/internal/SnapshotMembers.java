@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * The members in a raft snapshot, a tree of nodes in JSON. etcd up to 3.5 uses this list. A restore

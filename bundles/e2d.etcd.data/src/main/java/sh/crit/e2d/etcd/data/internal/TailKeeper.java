@@ -9,8 +9,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.HardState;
 import sh.crit.e2d.etcd.data.internal.wal.LogEnd;
@@ -21,6 +19,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.etcd.data.internal.wal.StateAppender;
 import sh.crit.e2d.etcd.data.internal.wal.TornRecord;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Makes an etcd that continues alone keep the end of its log.

@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
  * A member directory without a log. etcd first creates the directories and an empty database, then

@@ -15,8 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
@@ -26,6 +24,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
 import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /**
  * Finds the keys, users and roles of the v2 API, on which etcd does not start from 3.6 on. They are

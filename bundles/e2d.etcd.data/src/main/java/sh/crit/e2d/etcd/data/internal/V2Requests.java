@@ -3,7 +3,6 @@ package sh.crit.e2d.etcd.data.internal;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
@@ -12,6 +11,7 @@ import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Finds requests of the v2 API in the part of a log that etcd reads at a start. From 3.6 on it

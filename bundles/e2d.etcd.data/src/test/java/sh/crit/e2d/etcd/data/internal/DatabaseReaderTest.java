@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
+import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.testkit.etcd.BoltBuilder;
 
 /** Reads metadata from databases that the test builds. */

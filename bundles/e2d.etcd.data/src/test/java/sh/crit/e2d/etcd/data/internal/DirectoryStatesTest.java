@@ -12,9 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.DataDescriptor.State;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.DataDescriptor.State;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Member directories that are missing, nearly empty, or cannot be read. */
 class DirectoryStatesTest {

@@ -10,11 +10,11 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.DataDescriptor.State;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.LogBuilder;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.DataDescriptor.State;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.ProtoMessage;
 
 /** A log that the test builds, before etcd has written anything to its database. */

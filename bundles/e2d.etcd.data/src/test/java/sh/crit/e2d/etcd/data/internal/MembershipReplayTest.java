@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.LogEntry;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
+import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.testkit.etcd.ProtoMessage;
 
 /** The log's membership changes, in all forms that versions of etcd write. */

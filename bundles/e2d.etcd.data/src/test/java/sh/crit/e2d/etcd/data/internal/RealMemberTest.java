@@ -22,10 +22,10 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

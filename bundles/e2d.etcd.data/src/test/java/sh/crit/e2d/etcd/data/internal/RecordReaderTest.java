@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Extent;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Extent;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 class RecordReaderTest {

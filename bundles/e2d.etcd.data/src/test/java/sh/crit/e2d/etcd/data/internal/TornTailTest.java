@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.etcd.data.internal.wal.HardState;
 import sh.crit.e2d.etcd.data.internal.wal.LogBuilder;
 import sh.crit.e2d.etcd.data.internal.wal.LogReader;
 import sh.crit.e2d.etcd.data.internal.wal.LogSummary;
 import sh.crit.e2d.etcd.data.internal.wal.TornRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.DataTree;
 
 /** Logs that the test builds, with entries to keep and a half-written last record. */

@@ -9,9 +9,9 @@ import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.common.machine.Mounts;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 class UnmountedDataTest {
   private static final String ROOT = "2 1 8:0 / / rw - ext4 /dev/sda rw\n";

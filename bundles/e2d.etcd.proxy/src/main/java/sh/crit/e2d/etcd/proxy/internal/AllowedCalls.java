@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
  * The calls that change no key, lease or user. Those for members and their upkeep are among them,

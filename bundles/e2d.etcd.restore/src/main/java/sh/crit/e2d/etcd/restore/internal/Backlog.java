@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.bbolt.BoltBucket;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
@@ -30,7 +29,8 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.data.internal.wal.RequestAppender;
 import sh.crit.e2d.etcd.data.internal.wal.Segment;
-import sh.crit.e2d.spi.etcd.MemberRemains.Applied;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
 
 /**
  * How far a member's database has come, and the committed entries of its log that it lacks. Entries

@@ -11,8 +11,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FreeSpace;
@@ -23,11 +21,13 @@ import sh.crit.e2d.etcd.internal.program.FlagChoice;
 import sh.crit.e2d.etcd.internal.program.KeptVersion;
 import sh.crit.e2d.etcd.internal.program.RunningFlags;
 import sh.crit.e2d.etcd.restore.internal.writer.PendingRecovery;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseWriter;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.etcd.LastSessions;
-import sh.crit.e2d.spi.etcd.MemberRemains;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.order.Order;
 
 /**
  * The service for restores. The component is immediate, because a killed appliance may have left a

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.MemberRemains;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** The database of this node's member, or a copy to which its {@link Backlog} was applied. */
 final class FileRemains implements MemberRemains {

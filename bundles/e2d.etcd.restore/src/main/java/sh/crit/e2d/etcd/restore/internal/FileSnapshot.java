@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.EtcdContent;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 
 /** A database file with etcd's hash after it, which is withheld if etcd writes to the file. */
 final class FileSnapshot extends InputStream implements EtcdContent.Snapshot {

@@ -31,10 +31,10 @@ import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
-import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter.OldRevisions;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * Restores a database without the leases that have expired since it was backed up, and without
@@ -65,7 +65,7 @@ final class LeaseExpiry {
     this.restorer = restorer;
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#restore}. */
+  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#restore}. */
   void restore(Order order) throws E2dException {
     if (!mayChangeLeases(order)) {
       restorer.restore(order);

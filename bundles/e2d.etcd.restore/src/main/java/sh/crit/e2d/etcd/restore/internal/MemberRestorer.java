@@ -11,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.BucketEraser;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
@@ -27,8 +26,9 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.PeerNames;
 import sh.crit.e2d.etcd.restore.internal.writer.RevisionRaiser;
 import sh.crit.e2d.etcd.restore.internal.writer.UserRecords;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Creates member data with etcd's tool, either complete and durable or not at all. */
 final class MemberRestorer {
@@ -47,7 +47,7 @@ final class MemberRestorer {
     this.space = space;
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#restore}. */
+  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#restore}. */
   void restore(Order order) throws E2dException {
     Path into = order.into().toAbsolutePath().normalize();
     if (!running.add(into)) {

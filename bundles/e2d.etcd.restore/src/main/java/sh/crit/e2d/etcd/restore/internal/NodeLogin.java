@@ -16,7 +16,7 @@ import sh.crit.e2d.etcd.client.internal.Deadline;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.etcd.restore.internal.writer.UserRecords;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** The user as which this node logs in to etcd with a password. */
 final class NodeLogin {

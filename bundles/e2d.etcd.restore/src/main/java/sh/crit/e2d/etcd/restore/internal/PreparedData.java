@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.program.ProcessFinder;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Replaces this node's member data by prepared data. */
 final class PreparedData {
@@ -31,7 +31,7 @@ final class PreparedData {
     this.files = files;
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#adopt}. */
+  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#adopt}. */
   void adopt(Path prepared) throws E2dException {
     Path from = prepared.toAbsolutePath().normalize();
     try {

@@ -10,7 +10,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 
 /**
  * The program that turns a database into member data: etcdutl, or etcdctl for etcd versions without

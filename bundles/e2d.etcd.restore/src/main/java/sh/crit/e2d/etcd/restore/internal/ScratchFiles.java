@@ -8,10 +8,10 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
  * The files of one scratch etcd. The directory has a marker file; a directory without it is never

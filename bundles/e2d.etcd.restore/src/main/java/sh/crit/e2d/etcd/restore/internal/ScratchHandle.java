@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
 
 /** A scratch etcd with its process and files. Safe for use by several threads. */
 final class ScratchHandle implements Scratch {

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 
 /** Runs scratch etcds, and ends those that an earlier appliance has left. */
 final class ScratchRunner implements AutoCloseable {
@@ -33,7 +33,7 @@ final class ScratchRunner implements AutoCloseable {
     register.tidy(running.keySet());
   }
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdRestore#scratch}. */
+  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#scratch}. */
   ScratchHandle run(Path database, boolean hashed, Path workDir, Pace pace) throws E2dException {
     ScratchHandle scratch = open(workDir, empty -> start.serve(database, hashed, pace, empty));
     LOGGER

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
@@ -18,8 +16,10 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Pace;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 
 /** Creates a scratch etcd that serves a database. */
 final class ScratchStart {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Prepared data becomes the node's own, but never replaces other data. */

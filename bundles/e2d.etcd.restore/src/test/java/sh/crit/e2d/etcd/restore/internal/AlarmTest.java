@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** The backup of a full database is restored into one that accepts writes. */

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
-import sh.crit.e2d.spi.etcd.KnownLeases;
-import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
-import sh.crit.e2d.spi.etcd.KnownLeases.Lease;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases.Fate;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /**

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

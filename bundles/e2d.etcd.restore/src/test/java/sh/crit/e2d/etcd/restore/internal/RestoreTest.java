@@ -21,9 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Order;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Restores real snapshots with the real tool, and starts real etcds on them. */

@@ -23,11 +23,11 @@ import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A scratch etcd may serve secret data: this process can read all of it, others nothing. */

@@ -5,7 +5,7 @@ import java.io.FileOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
 
 /** An appliance that is killed while its scratch etcd runs. */
 public final class ScratchOwner {

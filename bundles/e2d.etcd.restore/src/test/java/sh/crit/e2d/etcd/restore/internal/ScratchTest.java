@@ -24,7 +24,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
-import sh.crit.e2d.spi.etcd.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.bbolt.BoltWriter;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.spi.etcd.DatabaseWriter;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
 
 /** Which databases the writer gets, and which are left to a scratch etcd. */
 class WriterChoiceTest {

@@ -11,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
@@ -22,8 +21,9 @@ import sh.crit.e2d.etcd.data.internal.V2Keys;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
 import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Keeps etcd off the data of another etcd until the operator has confirmed its {@link

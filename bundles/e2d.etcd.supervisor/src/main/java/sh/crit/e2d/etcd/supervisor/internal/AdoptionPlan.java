@@ -6,7 +6,7 @@ import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * What the first start by e2d would change for the data of another etcd.

@@ -9,7 +9,7 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.data.internal.LogUse;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
  * Decides how many entries of its log etcd keeps in memory for a member that is away. One that

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.etcd.internal.program.KeptVersion;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Tells the data that e2d has run from that of another etcd. A marker file in the member directory

@@ -9,7 +9,7 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** The command line of etcd, for version 3.4 and later. */
 final class EtcdArguments {

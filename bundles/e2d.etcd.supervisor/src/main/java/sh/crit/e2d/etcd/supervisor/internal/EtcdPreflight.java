@@ -19,7 +19,7 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.ListenUrl;
 import sh.crit.e2d.etcd.internal.program.PeerNames;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** Checks the conditions for a start of etcd, so that messages can name the problem. */
 final class EtcdPreflight {

@@ -17,10 +17,10 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.spi.crypto.NodeCertificates;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.notice.WarningSource;
-import sh.crit.e2d.spi.recovery.EffectiveConfiguration;
+import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Registers the {@link EtcdSupervisor}. A changed configuration replaces both: the new supervisor

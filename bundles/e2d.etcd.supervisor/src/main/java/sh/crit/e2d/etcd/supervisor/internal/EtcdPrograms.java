@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
@@ -28,9 +27,10 @@ import sh.crit.e2d.etcd.internal.program.PemCopies;
 import sh.crit.e2d.etcd.internal.program.RunningFlags;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
 import sh.crit.e2d.etcd.internal.program.WorkingFlags;
-import sh.crit.e2d.spi.etcd.Defragmenter;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** Compares the program and settings of the running etcd with those of the next start. */
 final class EtcdPrograms implements EtcdProgram {

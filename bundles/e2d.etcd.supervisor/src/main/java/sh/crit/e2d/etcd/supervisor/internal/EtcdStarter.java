@@ -11,7 +11,7 @@ import sh.crit.e2d.etcd.data.internal.TailKeeper;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** Makes a recorded process of an order to start etcd. It serves one start at a time. */
 final class EtcdStarter {

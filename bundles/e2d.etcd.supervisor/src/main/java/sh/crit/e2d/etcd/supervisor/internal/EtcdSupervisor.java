@@ -12,10 +12,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.ProcessInfo;
@@ -24,11 +20,15 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.ProcessFinder;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.notice.CodedWarnings;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /**
  * Keeps the state of the one etcd of this node, from its start or adoption to its end. An {@link

@@ -19,7 +19,7 @@ import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
 import sh.crit.e2d.etcd.internal.program.LaunchRecord;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** Keeps the program of the running etcd, so that the node can return to it. */
 record FormerProgram(

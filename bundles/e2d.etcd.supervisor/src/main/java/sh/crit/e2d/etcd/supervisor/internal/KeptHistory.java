@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Remembers that the cluster was adopted, so that e2d compacts it only as {@code etcd.flags} says.

@@ -11,7 +11,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
@@ -24,7 +23,8 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.ProcessFinder;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
-import sh.crit.e2d.spi.etcd.Defragmenter;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Defragments with etcd's tool, which works on a hard link to the database in a directory of its

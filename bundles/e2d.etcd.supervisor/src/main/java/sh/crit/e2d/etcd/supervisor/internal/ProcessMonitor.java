@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
-import sh.crit.e2d.api.model.EtcdExit;
 import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
 import sh.crit.e2d.etcd.internal.program.LogLine;
 import sh.crit.e2d.etcd.internal.program.LogTail;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * Monitors one etcd process. One thread notices its end and explains it. Another forwards its log

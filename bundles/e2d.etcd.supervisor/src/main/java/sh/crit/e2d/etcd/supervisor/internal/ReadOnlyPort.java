@@ -20,7 +20,7 @@ import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
 import sh.crit.e2d.etcd.proxy.internal.ReadOnlyProxy;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** Serves the client port while the node's etcd is read-only. Safe for several threads. */
 final class ReadOnlyPort {

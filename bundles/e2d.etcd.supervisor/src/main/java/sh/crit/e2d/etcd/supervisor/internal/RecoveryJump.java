@@ -7,9 +7,6 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
@@ -22,8 +19,11 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
 import sh.crit.e2d.etcd.restore.internal.writer.PendingRecovery;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
  * Carries out a {@link PendingRecovery} before etcd starts. The end of the log has to be applied

@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.LastMachine;
 import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartRecord;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.etcd.process.RestartRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Tells the next appliance how to start etcd before anything else. */
 final class RestartFile {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Checks whether etcd has room to write. If the free space is unknown, etcd is started and finds

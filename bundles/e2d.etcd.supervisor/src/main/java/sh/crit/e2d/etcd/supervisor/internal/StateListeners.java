@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 
 /** Those who want to hear when the state of etcd changes. Safe for several threads. */
 final class StateListeners {

@@ -7,21 +7,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /** Finds what speaks against another minor version of etcd, while the present one still runs. */
 record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeCheck.class);
   private static final String IGNORES_V2 = "--v2-deprecation=write-only-skip-check";
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdProgram#checkUpgrade}. */
+  /** See {@link sh.crit.e2d.internal.etcd.process.EtcdProgram#checkUpgrade}. */
   List<String> of(EtcdVersion now, EtcdBinary next) throws E2dException {
     if (now.isSameLine(next.version())) {
       return List.of();

@@ -22,7 +22,7 @@ import sh.crit.e2d.etcd.data.internal.V2Requests;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.LaunchRecord;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**
  * Has the etcd that ran last write a snapshot of its state, so that its successor need not read the

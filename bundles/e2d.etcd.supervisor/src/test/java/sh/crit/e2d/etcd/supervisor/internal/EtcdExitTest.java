@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.net.FreePorts;
 

@@ -23,9 +23,9 @@ import sh.crit.e2d.common.files.FileIdentity;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
 import sh.crit.e2d.etcd.internal.program.VersionQuery;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
-import sh.crit.e2d.spi.etcd.EtcdProgram;
-import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.net.TestPki;
 

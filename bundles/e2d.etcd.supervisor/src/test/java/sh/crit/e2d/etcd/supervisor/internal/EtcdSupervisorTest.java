@@ -26,14 +26,14 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 
 /**
  * A removal by etcdctl that left one voter, which was killed before its next write. So its log does

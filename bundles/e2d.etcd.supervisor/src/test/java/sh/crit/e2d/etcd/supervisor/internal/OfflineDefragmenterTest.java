@@ -21,8 +21,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
-import sh.crit.e2d.spi.etcd.Defragmenter;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 
 @Tag("long")
 class OfflineDefragmenterTest {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.process.ProcessInfo;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
-import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.testkit.net.TestPki;
 
 /** Members serve their peers as the list in the data says, whatever is configured by then. */

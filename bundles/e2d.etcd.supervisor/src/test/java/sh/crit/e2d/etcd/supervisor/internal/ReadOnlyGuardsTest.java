@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.Ballot;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.process.DetachedProcess;
 import sh.crit.e2d.common.process.SearchPath;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartRecord;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 class RestartFileTest {

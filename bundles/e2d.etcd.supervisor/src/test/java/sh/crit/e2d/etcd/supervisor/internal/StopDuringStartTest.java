@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
 /** The appliance is stopped while it is starting etcd. */

@@ -20,7 +20,7 @@ import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.LaunchRecord;
-import sh.crit.e2d.spi.etcd.EtcdLaunch.Mode;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 
 @Tag("long")
 class UpgradeSnapshotTest {

@@ -18,7 +18,7 @@ import sh.crit.e2d.common.etcd.BundledEtcds;
 import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.common.files.FileIdentity;
 import sh.crit.e2d.common.process.SearchPath;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * Finds the etcd to execute: the configured one, else one of those that come with e2d, else the one

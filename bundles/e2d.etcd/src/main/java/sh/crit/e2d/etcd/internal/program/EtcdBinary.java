@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileIdentity;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
  * An executable etcd.

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The validated configuration of the local etcd.

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 
 /**
  * Finds the reason for the end of one etcd process in its log. For one thread.

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.BucketEraser;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.spi.etcd.Lineage;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The version that restored data starts with, if its cluster was upgraded after the backup. It is a

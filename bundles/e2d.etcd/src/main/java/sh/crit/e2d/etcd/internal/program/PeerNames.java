@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
+import sh.crit.e2d.internal.cluster.Ballot;
 
 /** The names by which the founders of a cluster know each other. */
 public final class PeerNames {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
  * Finds the etcd that already runs on our data directory.

@@ -3,8 +3,8 @@ package sh.crit.e2d.etcd.internal.program;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import sh.crit.e2d.api.files.SharedFiles;
 import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.internal.files.SharedFiles;
 
 /** Finds processes on this machine by their arguments. */
 public final class ProcessTable {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The last {@code etcd.flags} that worked on this node. Their file outlasts the data. Its lines are

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Warns of the clients whose certificates were rejected lately, with one line for each reason.

@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.bbolt.BoltWriter;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.process.SearchPath;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Which of the etcds that come with e2d a node starts. */
 class EtcdSelectorTest {

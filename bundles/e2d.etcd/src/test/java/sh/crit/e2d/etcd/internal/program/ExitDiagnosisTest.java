@@ -7,8 +7,8 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 
 class ExitDiagnosisTest {
   private final ExitDiagnosis clues = new ExitDiagnosis();

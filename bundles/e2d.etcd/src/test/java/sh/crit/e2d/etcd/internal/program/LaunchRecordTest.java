@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.spi.etcd.EtcdProgram.Difference;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
+import sh.crit.e2d.internal.files.ProcessRecord;
 
 class LaunchRecordTest {
   private static final List<String> TLS = List.of("--cert-file=/a", "--key-file=/b");

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * The listening socket. {@link #accept} returns only connections that have completed TLS (if gossip

@@ -17,13 +17,13 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.ScratchFile;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseFiles;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
-import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
  * An unpacked backup and the changes after it, which together read like the file of a member that

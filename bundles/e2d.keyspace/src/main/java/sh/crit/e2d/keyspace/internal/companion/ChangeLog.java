@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import sh.crit.e2d.common.files.ScratchFile;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Changes in a temporary file, in their order. They are read in blocks, so that it can be done in

@@ -19,23 +19,23 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
-import sh.crit.e2d.spi.etcd.DatabaseFiles;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** On a companion, offers the records that other nodes have in the file of their own member. */
 @Component(

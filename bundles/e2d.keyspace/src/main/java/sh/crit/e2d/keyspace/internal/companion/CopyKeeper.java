@@ -9,10 +9,10 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.etcd.WatchBacklog;
-import sh.crit.e2d.spi.etcd.DatabaseFiles;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
-import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 
 /**
  * Keeps a {@link BackupCopy} up to date. The store brings it close to the present, and a watch of

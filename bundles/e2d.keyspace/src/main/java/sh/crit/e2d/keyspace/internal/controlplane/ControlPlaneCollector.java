@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
 
 /** Chooses the files to save. Essential files come first, so that others cannot displace them. */
 final class ControlPlaneCollector {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /** Tests whether an API server with the saved configuration could read the stored objects. */
 record EncryptionCheck(EncryptionProviders providers, FileFindings findings) {

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** An EncryptionConfiguration, which selects the keys for a resource as the API server does. */
 final class EncryptionProviders {

@@ -2,7 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 
 /** Collects the lines of a verification. Names in them may be forged, so each is made printable. */
 final class FileFindings {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Finds saved files by their absolute paths. Paths stay text, because they may be forged. */
 final class HostFileSet {

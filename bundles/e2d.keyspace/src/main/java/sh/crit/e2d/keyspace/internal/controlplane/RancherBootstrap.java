@@ -11,8 +11,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Decrypts the CAs and keys that k3s and RKE2 store in etcd. */
 final class RancherBootstrap {

@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.keyspace.internal.controlplane.guide.ClusterFacts;
 import sh.crit.e2d.keyspace.internal.controlplane.guide.RestoreSteps;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
 
 /** Compares versions of the saved files with one state of etcd. */
 record StateInspection(KubernetesState state) implements ControlPlanes.Inspection {

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 /**
  * Finds the mass deletions among the changes of keys without leases. It has no clock and does no

@@ -15,19 +15,19 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.MassDeletions;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.MassDeletions;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 /**
  * Gives the detector each record of the member once, including those that were written while e2d

@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.deletions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;

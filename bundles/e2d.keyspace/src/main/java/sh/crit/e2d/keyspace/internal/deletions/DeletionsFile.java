@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.MassDeletionView;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
  * Keeps the detector with its findings across restarts. A file that is lost costs only the list.

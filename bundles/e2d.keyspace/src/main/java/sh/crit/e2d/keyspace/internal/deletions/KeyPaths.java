@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.deletions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** Treats keys as paths. A path has one character for each byte of the key's beginning. */
 final class KeyPaths {

@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.deletions;
 
 import java.util.Arrays;
 import java.util.BitSet;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Remembers which keys have a lease, because the record of a deletion does not tell. It keeps

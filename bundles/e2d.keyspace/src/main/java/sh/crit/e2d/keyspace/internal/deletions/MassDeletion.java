@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.deletions;
 
 import java.time.Instant;
 import java.util.Locale;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /** What the detector reports. */
 record MassDeletion(DeletionScope scope, DeletedKeys keys) {

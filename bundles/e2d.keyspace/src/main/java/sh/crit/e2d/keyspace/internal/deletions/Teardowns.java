@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * Follows how Kubernetes deletes a namespace or a custom resource. It marks the object that defines

@@ -7,12 +7,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyNames;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Extent;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener.Round;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Extent;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 /** Hands the new records of a database to listeners. One thread at a time may use it. */
 public final class RecordFollower {

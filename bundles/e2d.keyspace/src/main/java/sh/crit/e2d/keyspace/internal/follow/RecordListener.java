@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.follow;
 
 import java.time.Instant;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Is told of the new records of this node's member every few seconds. Register it as a service. All

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * The object of Kubernetes that a key holds. Its API server stores objects at {@code

@@ -13,13 +13,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.service.ChangesView;
-import sh.crit.e2d.api.service.ChangesView.Kind;
-import sh.crit.e2d.api.service.ChangesView.Moment;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
+import sh.crit.e2d.keyspace.internal.past.ChangesView.Moment;
 
 /**
  * Counts all changes of an answer, and keeps as many as the heap can spare.

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 import sh.crit.e2d.keyspace.internal.past.Past.Gap;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
-import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
 
 /**
  * Passes on the changes between two revisions, once. Each stretch comes from the cheapest source

@@ -5,13 +5,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.ChangesView;
-import sh.crit.e2d.api.service.ChangesView.Kind;
-import sh.crit.e2d.api.service.KeyHistory;
 import sh.crit.e2d.common.text.TypedTime;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
+import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
 /**
  * Lists the keys whose value or lease differs between two states, once. If all changes between them

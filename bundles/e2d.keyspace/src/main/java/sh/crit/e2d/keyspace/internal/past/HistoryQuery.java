@@ -6,12 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.ChangesView;
-import sh.crit.e2d.api.service.ChangesView.Kind;
-import sh.crit.e2d.api.service.KeyHistory;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.keyspace.internal.past.ChangesView.Kind;
 
 /** Lists every change of some keys. */
 record HistoryQuery(PastReading past, KeyHistory.Question question) {

@@ -16,17 +16,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.ChangesView;
-import sh.crit.e2d.api.service.KeyFiles;
-import sh.crit.e2d.api.service.KeyHistory;
-import sh.crit.e2d.api.service.UsageView;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.keyspace.internal.usage.FileUsage;
-import sh.crit.e2d.spi.etcd.DatabaseFiles;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.snapshot.SnapshotFiles;
 
 /** Puts the questions for a node's history to a file. It needs no configuration, and no node. */
 @Component

@@ -2,7 +2,7 @@ package sh.crit.e2d.keyspace.internal.past;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * Keys and their values at one revision. They stay on disk until this is closed, in files without

@@ -15,18 +15,16 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.ChangesView;
-import sh.crit.e2d.api.service.KeyHistory;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.StandbyView;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.KeyRecord;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Offers the past of keys to commands and to this bundle, and samples the times of revisions. */
 @Component(

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.keyspace.internal.keys.RootFinder;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Connects the parts of one reading. */
 record PastReading(PastSources sources, RevisionTimes times) implements Past.Reading {

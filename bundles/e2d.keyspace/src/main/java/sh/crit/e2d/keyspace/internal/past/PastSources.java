@@ -12,16 +12,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.ScratchFile;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.KeyRecord;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
-import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
-import sh.crit.e2d.spi.snapshot.StoredHistory.Stretch;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
+import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
 
 /**
  * What one reading has open: the member's file, the store once it is needed, and at most one

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.ChangesView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.RecordingPause;
 import sh.crit.e2d.common.text.TypedTime;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.snapshot.StoredHistory.FullBackup;
 import sh.crit.e2d.keyspace.internal.past.Past.WriteTime;
 import sh.crit.e2d.keyspace.internal.past.RevisionSamples.Sample;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
-import sh.crit.e2d.spi.snapshot.StoredHistory.FullBackup;
 
 /**
  * Converts between revisions and times. Recorded changes have their times. Other revisions lie

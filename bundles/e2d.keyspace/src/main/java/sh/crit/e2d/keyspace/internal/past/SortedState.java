@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.past;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** The keys that remain after some sorted changes. */
 record SortedState(long revision, String source, LastChanges changes) implements KeyState {

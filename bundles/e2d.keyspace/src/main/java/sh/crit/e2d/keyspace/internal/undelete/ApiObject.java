@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * One version of an object of Kubernetes.

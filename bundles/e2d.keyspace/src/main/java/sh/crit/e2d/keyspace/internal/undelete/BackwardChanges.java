@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /**
  * Reads the changes of some keys from the newest to the oldest, a stretch of revisions at a time.

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Finds the addresses, ports and disks that an object returns with, and that another has now. */
 final class Clashes {

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * Groups objects with all that they own, owners first. Kubernetes collects a dependent whose owner

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** Foresees whether the controllers of Kubernetes delete an object, among some others. */
 final class Fate {

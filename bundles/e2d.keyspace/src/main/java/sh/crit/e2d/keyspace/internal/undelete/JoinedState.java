@@ -3,8 +3,8 @@ package sh.crit.e2d.keyspace.internal.undelete;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * A state with some keys of another after its own.

@@ -1,9 +1,9 @@
 package sh.crit.e2d.keyspace.internal.undelete;
 
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** How an undeletion treats a key. */
 enum KeyRole {

@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.undelete;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** A set of keys that takes no more of them once it fills two megabytes. */
 final class KeySample {

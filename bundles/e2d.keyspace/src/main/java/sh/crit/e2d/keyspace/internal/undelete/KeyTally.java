@@ -2,9 +2,9 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 
 /** Counts keys, and remembers the first few as examples. */
 final class KeyTally {

@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Kind;
 import sh.crit.e2d.keyspace.internal.undelete.BackwardChanges.Step;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * The newest deletion among some keys, followed back to where it began.

@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.util.List;
 import java.util.Optional;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * What decides whether Kubernetes keeps an object that comes back.

@@ -3,12 +3,12 @@ package sh.crit.e2d.keyspace.internal.undelete;
 import java.util.Optional;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** The objects of Kubernetes among the keys of a sorted state. */
 record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key, Origin> origin)

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** What links objects besides their own fields. It is gathered from all that a review reads. */
 final class Relations {

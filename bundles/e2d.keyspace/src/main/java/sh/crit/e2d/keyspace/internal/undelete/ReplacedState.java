@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** A file of {@link ReplacedValues} as a state. Its keys come in the order of their replacement. */
 final class ReplacedState implements KeyState {

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 
 /**
  * Keeps the values that a run overwrites, each on the disk before it is replaced. etcd's history

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * Judges what --overwrite does to the objects that exist, and refuses what would delete any.

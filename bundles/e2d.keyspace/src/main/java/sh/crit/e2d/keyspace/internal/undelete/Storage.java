@@ -2,9 +2,9 @@ package sh.crit.e2d.keyspace.internal.undelete;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.values.Fields;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * The kinds of objects that stand for data outside of etcd. Each is a volume that is bound to a

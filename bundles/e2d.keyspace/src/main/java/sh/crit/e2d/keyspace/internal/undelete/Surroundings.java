@@ -4,10 +4,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** The objects that exist now and that those of an order may affect, or depend on. */
 final class Surroundings {

@@ -12,16 +12,16 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.MassDeletions;
-import sh.crit.e2d.api.service.Order;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.MassDeletions;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.past.PastFiles;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
 
 /** Offers the order {@code undelete} to core. */
 @Component(

@@ -15,17 +15,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.past.PastFiles;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
 
 /**
  * Makes the plans of undeletions, keeps them until they are confirmed, and carries them out.

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.order.Order;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** An order for one cluster, with the keys that it is about and the roots of Kubernetes there. */
 record Undeletion(

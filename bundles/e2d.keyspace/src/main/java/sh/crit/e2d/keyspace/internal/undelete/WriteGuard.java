@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Lookup;
 import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
 import sh.crit.e2d.keyspace.internal.undelete.WriteOrder.Write;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
 
 /**
  * Repeats the decisive checks of a review just before each transaction, because the cluster goes on

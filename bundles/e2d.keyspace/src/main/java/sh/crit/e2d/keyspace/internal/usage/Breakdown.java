@@ -1,8 +1,8 @@
 package sh.crit.e2d.keyspace.internal.usage;
 
 import java.util.function.ToLongFunction;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 /**
  * Sums up the records with one prefix: in all, by part, and by namespace of Kubernetes.

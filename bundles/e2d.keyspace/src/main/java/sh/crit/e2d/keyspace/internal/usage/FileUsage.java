@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.usage;
 
 import java.time.InstantSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.keyspace.UsageView;
 
 /** Counts the keys of a file that nobody writes to. */
 public final class FileUsage {

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Finds the heaviest of any number of groups in bounded memory, by lossy counting. A full table

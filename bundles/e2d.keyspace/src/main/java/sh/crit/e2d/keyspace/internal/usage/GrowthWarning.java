@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.Share;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
+import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
 
 /** Words what fills a database that nears its quota, or that a flood of writes will soon fill. */
 final class GrowthWarning {

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /** Counts the keys with one prefix, once. */
 final class KeyCounter {

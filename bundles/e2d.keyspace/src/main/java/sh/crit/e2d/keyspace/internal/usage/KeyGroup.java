@@ -1,7 +1,7 @@
 package sh.crit.e2d.keyspace.internal.usage;
 
 import java.util.List;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /** The sums over the records of one prefix, key or namespace. */
 final class KeyGroup {

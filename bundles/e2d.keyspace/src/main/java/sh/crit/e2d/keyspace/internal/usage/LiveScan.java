@@ -3,9 +3,9 @@ package sh.crit.e2d.keyspace.internal.usage;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 
 /**
  * Tells live records from old ones without writing to the disk, which may be full. It reads from

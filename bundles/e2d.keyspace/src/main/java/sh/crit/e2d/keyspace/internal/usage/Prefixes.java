@@ -1,9 +1,9 @@
 package sh.crit.e2d.keyspace.internal.usage;
 
 import java.nio.charset.StandardCharsets;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /**
  * Divides keys into groups. Here a key is a string with one character for each of its bytes, which

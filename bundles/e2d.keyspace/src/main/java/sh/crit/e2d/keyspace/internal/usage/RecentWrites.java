@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.BusyKey;
-import sh.crit.e2d.api.service.UsageView.LargeKey;
-import sh.crit.e2d.api.service.UsageView.Share;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.BusyKey;
+import sh.crit.e2d.internal.keyspace.UsageView.LargeKey;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
 
 /**
  * What was written to one prefix of late. It adds the rates to a count.

@@ -11,18 +11,18 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.WarningCode;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.KeyRecord;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Offers the usage of this node's database, and the warning that names what fills it. */
 @Component(immediate = true)

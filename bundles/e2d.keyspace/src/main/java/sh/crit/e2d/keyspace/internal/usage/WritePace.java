@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords.Value;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
 import sh.crit.e2d.keyspace.internal.follow.RecordListener;
-import sh.crit.e2d.spi.etcd.DatabaseRecords.Value;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 /**
  * Remembers which revisions were written in the last minute, and how much. It keeps no names:

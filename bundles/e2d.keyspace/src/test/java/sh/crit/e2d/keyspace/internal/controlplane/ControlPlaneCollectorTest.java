@@ -13,7 +13,7 @@ import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 class ControlPlaneCollectorTest {
   private SampleMachine machine;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /** The files of a control plane machine, below a directory. */
 final class SampleMachine {

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.keyspace.internal.controlplane.guide.ClusterFacts;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 class StateInspectionTest {

@@ -17,12 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 
 class DeletionDetectorTest {
   private static final String SHOP = "/registry/namespaces/shop";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** How keys are printed, typed and selected. */
 class KeySelectionTest {

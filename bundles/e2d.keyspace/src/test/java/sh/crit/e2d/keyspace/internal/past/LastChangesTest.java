@@ -17,9 +17,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdRecords;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 class LastChangesTest {
   @TempDir Path dir;

@@ -9,9 +9,9 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** The past of a member without backups, for tests of other packages. */
 public final class MemberPast implements Past {

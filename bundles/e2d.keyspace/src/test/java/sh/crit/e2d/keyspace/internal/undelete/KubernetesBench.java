@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Order;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.order.Undeletions;
 import sh.crit.e2d.keyspace.internal.past.MemberPast;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdKeys;
-import sh.crit.e2d.spi.order.PreparedOrder;
-import sh.crit.e2d.spi.order.Undeletions;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** A real etcd in which each test has an {@code --etcd-prefix} of its own. Objects are in JSON. */

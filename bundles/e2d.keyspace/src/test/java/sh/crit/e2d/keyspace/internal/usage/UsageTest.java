@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.SpaceView;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.BusyKey;
-import sh.crit.e2d.api.service.UsageView.LargeKey;
-import sh.crit.e2d.api.service.UsageView.Share;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
+import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
+import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.BusyKey;
+import sh.crit.e2d.internal.keyspace.UsageView.LargeKey;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
+import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.keyspace.internal.follow.RecordFollower;
-import sh.crit.e2d.spi.etcd.DatabaseRecords;
-import sh.crit.e2d.spi.etcd.KeyRecord;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Reader, follower, counts and warning on the file of a real etcd, with a clock of the test. */

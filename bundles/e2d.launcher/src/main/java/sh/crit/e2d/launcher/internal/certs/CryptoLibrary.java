@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.ServiceLoader;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.CertificateFiles;
+import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.spi.crypto.CertificateFiles;
-import sh.crit.e2d.spi.crypto.CertificateIssuer;
-import sh.crit.e2d.spi.recovery.RecoveryFiles;
 
 /**
  * Loads the bundles for certificates and recovery bundles as plain libraries, without a framework.

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.Request.Mode;
 import sh.crit.e2d.commands.TerminalInfo;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.spi.command.Call;
 
 /**

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.SocketStreams;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.spi.command.Call;
 
 /** A connection to the running appliance of a data directory. */

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.commands.TerminalInfo;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.command.Call;
 

@@ -12,12 +12,12 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Port;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /**
  * Checks the network together with the runs of {@code e2d doctor} on the other machines.

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Vitals.Port;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 import sh.crit.e2d.probes.ClockOffset;
 import sh.crit.e2d.probes.LinkChecks;
 

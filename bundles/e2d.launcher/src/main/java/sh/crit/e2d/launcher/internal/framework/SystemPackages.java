@@ -35,7 +35,8 @@ public final class SystemPackages {
           "org.osgi.util.function",
           "org.osgi.util.promise",
           "e2d.api",
-          "e2d.spi");
+          "e2d.spi",
+          "e2d.internal");
 
   private SystemPackages() {}
 

@@ -14,19 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
+import sh.crit.e2d.internal.crypto.CertificateFiles.Request;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.etcd.process.RestartRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.spi.crypto.CertificateFiles.KeyType;
-import sh.crit.e2d.spi.crypto.CertificateFiles.Request;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartRecord;
-import sh.crit.e2d.spi.owner.OwnerBookmark;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**

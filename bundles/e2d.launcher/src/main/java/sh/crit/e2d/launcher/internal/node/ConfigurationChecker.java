@@ -4,8 +4,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Checks configurations before anything is started or changed. */
 public interface ConfigurationChecker {

@@ -7,13 +7,13 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.machine.NodeMemory;
@@ -20,6 +19,7 @@ import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 

@@ -3,7 +3,7 @@ package sh.crit.e2d.launcher.internal.node;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Reports threads that end by a failure. e2d's own loops do not, but those of libraries and plugins

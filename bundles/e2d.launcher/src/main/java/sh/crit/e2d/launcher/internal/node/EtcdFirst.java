@@ -21,8 +21,6 @@ import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
@@ -34,10 +32,12 @@ import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.ValueTypes.Listener;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.etcd.process.RestartRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.internal.owner.EarlyStart;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartRecord;
-import sh.crit.e2d.spi.owner.EarlyStart;
 
 /**
  * Starts etcd before the rest of the appliance, which then finds it running. After a power failure

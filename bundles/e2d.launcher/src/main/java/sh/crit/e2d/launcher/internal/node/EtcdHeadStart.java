@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.client.http.EtcdPage;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Predicts whether an empty node will join a running cluster. Such a node needs the etcd client

@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.WarningCode;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.spi.notice.NodeLog;
-import sh.crit.e2d.spi.notice.RecentLog;
 
 /**
  * Decides where logs go. Logs from before the configuration is known are dropped; until then the

@@ -13,8 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import sh.crit.e2d.spi.notice.NodeLog.LogLine;
-import sh.crit.e2d.spi.notice.RecentLog;
+import sh.crit.e2d.internal.runtime.NodeLog.LogLine;
+import sh.crit.e2d.internal.runtime.RecentLog;
 
 /**
  * Keeps the end of the log for reports and commands, because standard output cannot be read back.

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongConsumer;
-import sh.crit.e2d.spi.notice.SideChannel;
-import sh.crit.e2d.spi.notice.WarningSource;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.SideChannel;
 
 /**
  * Puts a queue between whoever logs and each place that the log goes to, so that a pipe which

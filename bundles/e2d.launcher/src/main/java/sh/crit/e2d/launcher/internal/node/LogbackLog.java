@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import sh.crit.e2d.spi.notice.NodeLog;
+import sh.crit.e2d.internal.runtime.NodeLog;
 
 /** Lets commands read the log and change its levels. Any thread. */
 final class LogbackLog implements NodeLog {

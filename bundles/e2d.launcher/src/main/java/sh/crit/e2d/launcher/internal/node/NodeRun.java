@@ -13,11 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
@@ -25,10 +29,6 @@ import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.notice.NodeLog;
-import sh.crit.e2d.spi.notice.RecentLog;
-import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Runs the appliance in this process, from taking its lock to its end. */
 public final class NodeRun {

@@ -5,8 +5,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
 /**

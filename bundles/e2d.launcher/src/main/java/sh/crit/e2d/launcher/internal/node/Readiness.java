@@ -13,11 +13,11 @@ import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.spi.notice.Triage;
 
 /**
  * The parts of the appliance's status that matter for a start.

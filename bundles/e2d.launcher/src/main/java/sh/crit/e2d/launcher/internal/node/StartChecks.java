@@ -3,8 +3,8 @@ package sh.crit.e2d.launcher.internal.node;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.config.Preflight;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The part of the {@link Preflight} checks that must pass before anything is written to a data

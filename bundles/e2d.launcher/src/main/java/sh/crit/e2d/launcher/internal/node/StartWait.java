@@ -14,12 +14,12 @@ import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Assessment;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
-import sh.crit.e2d.spi.notice.Triage;
 
 /**
  * The wait of a node for its data or for its own name, before anything else runs. It has no control

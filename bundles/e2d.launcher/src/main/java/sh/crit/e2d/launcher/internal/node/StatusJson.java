@@ -18,7 +18,7 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /** The output of {@code e2d status -o json}. */
 final class StatusJson {

@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
-import sh.crit.e2d.api.files.SharedFiles;
 import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.internal.files.SharedFiles;
 
 /**
  * Finds a node's processes without the node's files, which may have been deleted: etcd by its

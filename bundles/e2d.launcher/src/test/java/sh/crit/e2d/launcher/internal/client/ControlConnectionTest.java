@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 class ControlConnectionTest {
   @TempDir Path directory;

@@ -30,7 +30,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.ConfigurationAdmin;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.snapshot.SnapshotFiles;
+import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 class PluginLoaderOSGiTest {

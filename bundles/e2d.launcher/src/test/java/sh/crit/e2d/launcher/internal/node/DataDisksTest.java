@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.machine.NodeMemory;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** The tables are files of the test. */
 class DataDisksTest {

@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.machine.StartConditions;
 import sh.crit.e2d.config.Configuration.Network;
 import sh.crit.e2d.config.ValueTypes.Listener;
-import sh.crit.e2d.spi.etcd.RestartPermit;
-import sh.crit.e2d.spi.etcd.RestartRecord;
-import sh.crit.e2d.spi.owner.EarlyStart;
-import sh.crit.e2d.spi.owner.OwnerBookmark;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.etcd.process.RestartRecord;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.internal.owner.EarlyStart;
+import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /** Another program stands in for etcd, and servers of the test for the other members. */

@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.spi.notice.NodeLog;
-import sh.crit.e2d.spi.notice.NodeLog.LogLine;
-import sh.crit.e2d.spi.notice.NodeLog.LoggerLevel;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.runtime.NodeLog.LogLine;
+import sh.crit.e2d.internal.runtime.NodeLog.LoggerLevel;
 
 class LogMemoryTest {
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 class NodeProcessesTest {
   @TempDir Path directory;

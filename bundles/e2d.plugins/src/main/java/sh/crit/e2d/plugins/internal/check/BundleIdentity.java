@@ -44,7 +44,8 @@ public record BundleIdentity(
 
   /**
    * The services, components and packages that the headers of a bundle offer to others, and that a
-   * replacement has to offer too; for example {@code the service sh.crit.e2d.api.service.Plugins}.
+   * replacement has to offer too; for example {@code the service
+   * sh.crit.e2d.internal.node.Plugins}.
    */
   public static Set<String> promises(UnaryOperator<String> headers) {
     Set<String> all = new TreeSet<>();

@@ -2,7 +2,7 @@ package sh.crit.e2d.plugins.internal.check;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import sh.crit.e2d.api.service.PluginView;
+import sh.crit.e2d.internal.node.PluginView;
 
 /** The result of checking a jar. */
 public sealed interface CheckResult {

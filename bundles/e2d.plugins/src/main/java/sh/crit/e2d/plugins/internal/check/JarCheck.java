@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.util.Optional;
 import java.util.Set;
-import sh.crit.e2d.api.service.PluginView.State;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.node.PluginView.State;
 import sh.crit.e2d.plugins.internal.check.CheckResult.Accepted;
 import sh.crit.e2d.plugins.internal.check.CheckResult.Refused;
 

@@ -25,7 +25,8 @@ import sh.crit.e2d.common.text.Clauses;
  */
 public record PluginPlatform(
     Map<String, Version> packages, List<Map<String, Object>> environments, int java) {
-  private static final List<String> INTERFACES = List.of("sh.crit.e2d.api.", "sh.crit.e2d.spi.");
+  private static final List<String> INTERFACES =
+      List.of("sh.crit.e2d.api.", "sh.crit.e2d.spi.", "sh.crit.e2d.internal.");
   private static final String ENVIRONMENT = "osgi.ee";
 
   /** The difference between the version of a class file and that of Java. */
@@ -59,7 +60,7 @@ public record PluginPlatform(
     return new PluginPlatform(packages, environments, Runtime.version().feature());
   }
 
-  /** Whether a package or class belongs to e2d's API or SPI. */
+  /** Whether a package or class belongs to the interfaces that the launcher shares with bundles. */
   public static boolean isInterface(String name) {
     return INTERFACES.stream().anyMatch(name::startsWith);
   }

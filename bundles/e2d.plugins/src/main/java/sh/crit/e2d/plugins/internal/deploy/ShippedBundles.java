@@ -20,7 +20,7 @@ public final class ShippedBundles {
 
   /** On the class path of the appliance, or the bundle that does the replacing. */
   private static final Set<String> FIXED =
-      Set.of("e2d.api", "e2d.spi", "e2d.launcher", "e2d.plugins");
+      Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.launcher", "e2d.plugins");
 
   private static final String REMEDY =
       " it is not replaced while e2d runs: stop the node, replace the jar in"

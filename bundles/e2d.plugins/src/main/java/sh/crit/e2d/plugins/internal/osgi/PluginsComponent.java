@@ -13,13 +13,13 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.PluginView;
-import sh.crit.e2d.api.service.Plugins;
-import sh.crit.e2d.api.service.WarningCode;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.node.Plugins;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.plugins.internal.PluginsService;
-import sh.crit.e2d.spi.notice.WarningSource;
 
 /** Keeps the installed plugins in line with the files in {@code plugins/}. */
 @Component(

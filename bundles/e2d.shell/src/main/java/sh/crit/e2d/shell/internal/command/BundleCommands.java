@@ -23,9 +23,9 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /**

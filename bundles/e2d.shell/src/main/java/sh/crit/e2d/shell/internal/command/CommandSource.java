@@ -2,9 +2,9 @@ package sh.crit.e2d.shell.internal.command;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.NodeService;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /** Where the shell finds commands. They come and go at any time. Safe for use by any thread. */

@@ -18,9 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Serves the node's control socket until it is closed. All its threads are daemons, because a

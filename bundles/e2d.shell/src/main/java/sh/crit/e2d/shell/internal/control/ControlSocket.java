@@ -17,8 +17,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The listening control socket. While it listens, it holds a lock file in the node's directory,

@@ -10,6 +10,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.runtime.NodeLog.LogLine;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -19,8 +21,6 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
 import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
-import sh.crit.e2d.spi.notice.NodeLog;
-import sh.crit.e2d.spi.notice.NodeLog.LogLine;
 
 /** Shows the end of the log, and follows it. */
 @Component

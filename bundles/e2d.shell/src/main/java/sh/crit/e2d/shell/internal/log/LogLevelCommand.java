@@ -8,10 +8,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.PluginView;
-import sh.crit.e2d.api.service.Plugins;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.NearMatch;
+import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.node.Plugins;
+import sh.crit.e2d.internal.runtime.NodeLog;
+import sh.crit.e2d.internal.runtime.NodeLog.LoggerLevel;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -21,8 +23,6 @@ import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
-import sh.crit.e2d.spi.notice.NodeLog;
-import sh.crit.e2d.spi.notice.NodeLog.LoggerLevel;
 
 /**
  * Shows and sets the levels of the log. Only e2d and its plugins may log below INFO, because

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 @Timeout(60)
 class ControlSocketTest {

@@ -7,7 +7,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.service.Notice;
+import sh.crit.e2d.internal.notice.CodedWarnings;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.Replication;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
+import sh.crit.e2d.internal.vitals.DataComparison;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.HistoryReader;
@@ -29,12 +35,6 @@ import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
-import sh.crit.e2d.spi.notice.CodedWarnings;
-import sh.crit.e2d.spi.owner.StoreOwnership;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.Replication;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
-import sh.crit.e2d.spi.vitals.DataComparison;
 
 /** Assembles the services for backups on this node, and starts and stops their loops. */
 public final class BackupNode implements CodedWarnings {

@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.vitals.DataComparison;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
@@ -38,8 +40,6 @@ import sh.crit.e2d.snapshot.internal.service.StoreSurvey;
 import sh.crit.e2d.snapshot.internal.service.UsersCheck;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.vitals.DataComparison;
 
 /**
  * The parts that write backups, changes, leases and the owner's record. Each needs only earlier

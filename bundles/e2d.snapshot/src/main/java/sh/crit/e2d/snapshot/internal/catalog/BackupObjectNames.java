@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

@@ -6,12 +6,12 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

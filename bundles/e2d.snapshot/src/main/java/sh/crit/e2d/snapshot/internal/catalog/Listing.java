@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.spi.owner.OwnerRecord;
-import sh.crit.e2d.spi.owner.Party;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.owner.OwnerRecord;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.spi.storage.StoredObject;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * The content of a store when it was read. The history is the truth; the object at the published

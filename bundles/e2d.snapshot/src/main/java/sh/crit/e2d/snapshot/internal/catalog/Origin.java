@@ -1,9 +1,9 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Objects;
-import sh.crit.e2d.spi.etcd.Lineage;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 
 /**
  * Where a backup comes from. Unknown numbers are 0 and unknown texts empty.
@@ -15,7 +15,7 @@ import sh.crit.e2d.spi.snapshot.RestoreTime;
  * @param etcdVersion of the member
  * @param node the name of the node that made it
  * @param authVersion of the users and roles right before; see {@link
- *     sh.crit.e2d.spi.etcd.EtcdContent#authVersion}
+ *     sh.crit.e2d.internal.etcd.client.EtcdContent#authVersion}
  */
 public record Origin(
     long clusterId,

@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * The members whose backups still have to be marked as contradicted. They are kept in a file,

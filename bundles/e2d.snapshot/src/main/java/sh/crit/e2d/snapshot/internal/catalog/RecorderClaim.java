@@ -2,7 +2,7 @@ package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 

@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.RestoreView.Phase;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**

@@ -1,8 +1,8 @@
 package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Collection;
-import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

@@ -2,7 +2,7 @@ package sh.crit.e2d.snapshot.internal.catalog;
 
 import java.util.Comparator;
 import java.util.Optional;
-import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /**
  * Warns of changes that a member may have recorded while its data differed. The operator may choose

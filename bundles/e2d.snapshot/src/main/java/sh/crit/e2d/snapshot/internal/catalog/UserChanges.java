@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

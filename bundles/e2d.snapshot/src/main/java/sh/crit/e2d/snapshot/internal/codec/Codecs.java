@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** Opens the streams that compress and decompress. */
 public final class Codecs {

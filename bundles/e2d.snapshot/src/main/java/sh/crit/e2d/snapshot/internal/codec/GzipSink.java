@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
  * Compresses with several threads into one gzip member, so that a truncated file always lacks its

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** The bytes of a gzip file or zip archive: little-endian numbers and compressed data. */
 final class PackedInput {

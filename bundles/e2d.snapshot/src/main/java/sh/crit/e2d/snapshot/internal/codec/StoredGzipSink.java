@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
  * Writes gzip of level 0, which does not compress. It needs neither the thread nor the large

@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** A backup without the compression and archives around it. */
 final class UnpackedBackup extends FilterInputStream {

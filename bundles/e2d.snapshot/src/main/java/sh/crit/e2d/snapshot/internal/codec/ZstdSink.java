@@ -4,7 +4,7 @@ import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 
 /**
  * Compresses into one zstd frame with a checksum, so that a truncated file is noticed.

@@ -5,7 +5,7 @@ import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import java.io.IOException;
 import java.io.InputStream;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** Reads one or several zstd frames. The library refuses windows of more than 128 MiB. */
 final class ZstdSource extends UnpackedInputStream {

@@ -13,21 +13,21 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.ClusterManager;
-import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Order.Kind;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.TypedTime;
+import sh.crit.e2d.internal.node.ClusterManager;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.order.Orders;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
-import sh.crit.e2d.spi.command.Orders;
 
 /** Restores the running cluster, or unpacks a backup without affecting any running process. */
 @Component

@@ -12,7 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.ControlPlaneView;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.snapshot.ControlPlaneView;
+import sh.crit.e2d.internal.snapshot.ControlPlanes;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
@@ -22,11 +27,6 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.snapshot.ControlPlanes;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Inspection;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
 
 /** Saves, tests and exports the files that Kubernetes needs beside etcd's data. Any thread. */
 public final class ControlPlaneBackups {

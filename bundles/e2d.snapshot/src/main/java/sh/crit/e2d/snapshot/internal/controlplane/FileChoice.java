@@ -7,11 +7,11 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Inspection;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
 
 /**
  * The first version that fits a state of etcd, or else the one that comes closest.

@@ -10,15 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.ControlPlaneView;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlaneView;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Inspection;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
 
 /** Writes a version and its restore steps into a new directory. One instance serves one export. */
 final class FileExport {

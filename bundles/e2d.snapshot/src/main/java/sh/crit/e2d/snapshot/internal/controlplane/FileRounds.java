@@ -8,13 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes;
 
 /** Saves the files on every companion, independently of the backups, and reports the result. */
 final class FileRounds {

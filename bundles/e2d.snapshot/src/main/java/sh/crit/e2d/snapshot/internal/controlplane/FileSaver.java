@@ -12,9 +12,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Stores this machine's files unless the store has them. One thread at a time. */

@@ -3,10 +3,10 @@ package sh.crit.e2d.snapshot.internal.controlplane;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Inspection;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.Verification;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Inspection;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 
 /** Replaces an inspection that failed, so that an export still writes the files. */
 record UnreadableData(String reason) implements Inspection {

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.model.BackupState;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 
 /**

@@ -10,6 +10,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
@@ -17,7 +18,6 @@ import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.etcd.WatchBacklog;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /** Finds out where, and whether, the member can continue the chains in the store. */
 record ChainEnds(Recorder.Sources sources) {

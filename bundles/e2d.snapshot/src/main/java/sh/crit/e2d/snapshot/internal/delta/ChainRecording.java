@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 
 /**
  * A chain that is being recorded: its last revision in the store, and the pending changes. After

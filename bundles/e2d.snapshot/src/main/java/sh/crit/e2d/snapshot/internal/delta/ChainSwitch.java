@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 
 /**
  * Moves a recording to the chain of a new backup. That chain must begin with the revision at which

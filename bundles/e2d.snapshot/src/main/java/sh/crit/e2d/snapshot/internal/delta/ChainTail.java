@@ -9,6 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.snapshot.Replication;
+import sh.crit.e2d.internal.snapshot.Replication.Changes;
+import sh.crit.e2d.internal.snapshot.Replication.History;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -16,10 +20,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.snapshot.Replication;
-import sh.crit.e2d.spi.snapshot.Replication.Changes;
-import sh.crit.e2d.spi.snapshot.Replication.History;
 
 /**
  * Reads the chunks of a history as they arrive. The name of the next one follows from the last, so

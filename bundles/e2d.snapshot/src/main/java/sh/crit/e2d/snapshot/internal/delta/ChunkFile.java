@@ -14,8 +14,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.PositionedInput;
 import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.storage.Store;
 
 /**

@@ -3,7 +3,7 @@ package sh.crit.e2d.snapshot.internal.delta;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * The unpacked bytes of a chunk. A chunk has very many small fields, so they are hashed a block at

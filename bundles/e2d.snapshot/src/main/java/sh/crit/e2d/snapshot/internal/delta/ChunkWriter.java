@@ -10,10 +10,10 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Map;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** Writes the content of a chunk. */
 final class ChunkWriter {

@@ -2,15 +2,15 @@ package sh.crit.e2d.snapshot.internal.delta;
 
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.MemberRemains;
-import sh.crit.e2d.spi.etcd.SpooledChanges;
 
 /**
  * Continues a chain from a member's database file, which has the changes that a watch would send.

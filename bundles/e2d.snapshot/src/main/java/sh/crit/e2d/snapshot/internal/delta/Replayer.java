@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.RestoreTerms;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
 import sh.crit.e2d.spi.storage.Store;
 
 /**

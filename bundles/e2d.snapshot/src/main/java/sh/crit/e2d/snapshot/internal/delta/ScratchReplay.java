@@ -3,10 +3,10 @@ package sh.crit.e2d.snapshot.internal.delta;
 import java.time.Duration;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
 
 /**
  * Replays changes in a scratch etcd, for a database that cannot be written directly. That takes

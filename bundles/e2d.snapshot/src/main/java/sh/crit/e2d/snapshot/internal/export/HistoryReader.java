@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.snapshot.Replication;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -25,8 +27,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.spi.snapshot.Replication;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Reads a store as the history of one cluster. Safe for several threads. */
 public record HistoryReader(

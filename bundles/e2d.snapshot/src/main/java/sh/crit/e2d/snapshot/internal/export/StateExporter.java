@@ -22,14 +22,19 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.service.ExportView;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.ExportView;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -52,11 +57,6 @@ import sh.crit.e2d.snapshot.internal.restore.Doubts;
 import sh.crit.e2d.snapshot.internal.restore.Fetcher;
 import sh.crit.e2d.snapshot.internal.restore.ReplayFailure;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.etcd.KnownLeases;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /**
  * Writes a state as a snapshot file for etcd's own tools. It is restored as for a cluster of one
@@ -90,7 +90,7 @@ public record StateExporter(
   /** A state, and what the time since then has made of it. */
   private record Terms(Point point, long revision, Duration age, KnownLeases leases) {}
 
-  /** See {@link sh.crit.e2d.api.service.Snapshots#export}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Snapshots#export}. */
   public ExportView export(
       Catalog catalog,
       String id,

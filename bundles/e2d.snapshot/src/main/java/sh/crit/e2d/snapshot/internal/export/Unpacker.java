@@ -20,11 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.RestoreView.Phase;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -41,8 +43,6 @@ import sh.crit.e2d.snapshot.internal.restore.ReplayFailure;
 import sh.crit.e2d.snapshot.internal.restore.RestoreForecast;
 import sh.crit.e2d.snapshot.internal.retention.BackupsInUse;
 import sh.crit.e2d.snapshot.internal.status.Views;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /** Restores a backup into a data directory for a single etcd with default settings. */

@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases.Fate;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
+import sh.crit.e2d.internal.snapshot.Backups.Basis;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Point;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
-import sh.crit.e2d.spi.etcd.KnownLeases;
-import sh.crit.e2d.spi.etcd.KnownLeases.Fate;
-import sh.crit.e2d.spi.etcd.LastSessions;
-import sh.crit.e2d.spi.snapshot.Backups.Basis;
 import sh.crit.e2d.spi.storage.Store;
 
 /**
@@ -36,7 +36,7 @@ import sh.crit.e2d.spi.storage.Store;
  * @param rewinds whether later states are given up on purpose
  */
 public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
-  /** See {@link sh.crit.e2d.spi.snapshot.Backups#basis}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Backups#basis}. */
   public static Basis basis(
       LeaseStore records, Store store, Listing listing, Point state, Instant now, boolean rewinds)
       throws E2dException {
@@ -57,7 +57,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
         .of(record.get(), successor, backup.asOf().get().toEpochMilli());
   }
 
-  /** See {@link sh.crit.e2d.spi.snapshot.Backups#lastSessions}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Backups#lastSessions}. */
   public static LastSessions lastSessions(LeaseStore records, Store store, long clusterId)
       throws E2dException {
     return records.read(store, clusterId).map(LeaseFates::lastSessions).orElse(LastSessions.NONE);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * The leases of a cluster at one time. Neither backups nor changes tell when a lease was renewed or
@@ -43,7 +43,7 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
    * @param deadline by when it runs out, unless it is renewed after the next look
    * @param since a revision at which it was first seen
    * @param until a revision at which it had ended; 0 while it is alive
-   * @param keys see {@link sh.crit.e2d.spi.etcd.KnownLeases.Lease}
+   * @param keys see {@link sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease}
    * @param unrenewedKeys likewise; at most one of the two is known
    */
   record Lease(

@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.LiveLease;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
 
 /**
  * Stores what becomes of the leases. The leader's node does this, in regular turns, and uploads

@@ -15,13 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 

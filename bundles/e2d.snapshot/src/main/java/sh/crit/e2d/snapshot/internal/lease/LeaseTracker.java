@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.LiveLease;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Lease;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
-import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
-import sh.crit.e2d.spi.etcd.KnownLeases;
 
 /**
  * Makes records from the looks at the leases during one term of a leader. One thread at a time.

@@ -12,6 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -32,9 +35,6 @@ import sh.crit.e2d.snapshot.internal.owner.HistoryTracker;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**
  * Makes a backup of the member, reads it back and adds it to the catalog. It does so whatever else

@@ -11,6 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
@@ -20,9 +23,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.snapshot.internal.pipeline.Stored;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 import sh.crit.e2d.spi.storage.Store;
 
 /** Reads stored backups and checks them. Safe for several threads. */

@@ -3,6 +3,7 @@ package sh.crit.e2d.snapshot.internal.make;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -14,7 +15,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Upload;
 

@@ -7,6 +7,8 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
@@ -22,8 +24,6 @@ import sh.crit.e2d.snapshot.internal.owner.StoreOwner;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.etcd.MemberRemains;
 
 /**
  * Makes a full backup from a member's database file, and reads it back. Safe for several threads.

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.files.NodeFiles;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /** Sees through the jump of a recovery, which would hide that it has given up stored writes. */
 final class RecoveredRevision {

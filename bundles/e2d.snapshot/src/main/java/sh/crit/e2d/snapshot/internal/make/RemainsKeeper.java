@@ -5,7 +5,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains.Applied;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -16,10 +20,6 @@ import sh.crit.e2d.snapshot.internal.delta.Points;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.etcd.MemberRemains;
-import sh.crit.e2d.spi.etcd.MemberRemains.Applied;
-import sh.crit.e2d.spi.owner.Party;
 
 /**
  * Puts into the store what a member without a quorum has beyond it: as changes if the newest chain

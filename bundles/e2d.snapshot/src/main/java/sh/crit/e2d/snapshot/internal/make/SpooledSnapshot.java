@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /**
  * A snapshot with one reader, from which other threads can release the member: they spool the rest,

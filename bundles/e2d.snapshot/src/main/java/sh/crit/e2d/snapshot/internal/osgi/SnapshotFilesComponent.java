@@ -12,12 +12,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.snapshot.SnapshotFiles;
 
 /** Reads snapshot files as backups are read, but without a store and without a key. */
 @Component

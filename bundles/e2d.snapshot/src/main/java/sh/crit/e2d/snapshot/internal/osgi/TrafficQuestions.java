@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import sh.crit.e2d.api.model.PeerSighting;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
 
 /** Exchanges the traffic of the store with the other nodes. Safe for several threads. */
 final class TrafficQuestions {

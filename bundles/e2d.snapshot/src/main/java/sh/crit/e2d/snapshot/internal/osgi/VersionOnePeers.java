@@ -2,8 +2,8 @@ package sh.crit.e2d.snapshot.internal.osgi;
 
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * Asks the nodes that still run version 1 whether they take incremental backups. By default they do

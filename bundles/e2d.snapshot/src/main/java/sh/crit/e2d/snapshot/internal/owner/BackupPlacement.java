@@ -7,16 +7,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Claimant.Intent;
-import sh.crit.e2d.spi.owner.Claimant.Role;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /**
  * Brings the cluster's relation to the history up to date before a backup, and tells where that

@@ -8,12 +8,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.OwnerBookmark;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**

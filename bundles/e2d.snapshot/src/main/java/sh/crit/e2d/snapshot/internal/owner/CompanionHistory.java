@@ -11,8 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -22,8 +24,6 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
 
 /**
  * Tells whether a companion's etcd continues the history that restores use. Its ID does not,

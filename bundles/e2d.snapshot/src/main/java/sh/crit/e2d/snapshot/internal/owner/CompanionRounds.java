@@ -4,14 +4,14 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.notice.Loop;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /**
  * Takes a companion's turns. It has no data itself, so it answers only for an etcd with a leader.

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -13,7 +14,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.spi.owner.OwnerRecord;
 
 /** Keeps an export that names no backup from taking another cluster's data. Any thread. */
 public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {

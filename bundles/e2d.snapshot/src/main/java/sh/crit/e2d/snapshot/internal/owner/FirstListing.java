@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /**
  * Takes core's turns while the backups are listed for the first time, which reads the description

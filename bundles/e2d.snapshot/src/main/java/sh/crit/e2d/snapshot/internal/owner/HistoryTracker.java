@@ -4,8 +4,11 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -16,9 +19,6 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Identity;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
 
 /**
  * The only writer of the cluster's {@link HistoryRelation}. Other classes report evidence. Its

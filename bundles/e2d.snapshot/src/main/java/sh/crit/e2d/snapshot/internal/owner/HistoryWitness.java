@@ -3,13 +3,13 @@ package sh.crit.e2d.snapshot.internal.owner;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
 
 /** Gathers the evidence for the history rule. Nodes and companions have different sources. */
 public interface HistoryWitness {

@@ -6,9 +6,11 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -19,8 +21,6 @@ import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Head;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
 
 /** The witness of a node that runs its own etcd. */
 public final class NodeHistory implements HistoryWitness {

@@ -1,12 +1,12 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.spi.owner.Party;
 
 /** Tells the operator what it means that a cluster is not the undisputed owner of its store. */
 record OwnerProblems(String url, HistoryWitness witness, Points points) {

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.owner.OwnerProtocol;
+import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.owner.OwnerProtocol;
-import sh.crit.e2d.spi.owner.OwnerRecord;
 
 /**
  * The record and the history of a store. A turn costs one request as long as the record stays as it

@@ -8,8 +8,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.OwnerProtocol;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
@@ -21,12 +27,6 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Claimant.Intent;
-import sh.crit.e2d.spi.owner.Claimant.Role;
-import sh.crit.e2d.spi.owner.OwnerProtocol;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /**
  * Runs the {@link OwnerProtocol} on this node's store, and reports the results to the {@link

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
  * Turns etcd's snapshot stream into the stored object in one pass: checked, encrypted, compressed

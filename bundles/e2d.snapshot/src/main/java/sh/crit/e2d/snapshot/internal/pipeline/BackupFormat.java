@@ -1,9 +1,9 @@
 package sh.crit.e2d.snapshot.internal.pipeline;
 
 import java.util.Optional;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.spi.crypto.SealFormat;
 
 /**
  * The format of a backup.

@@ -7,8 +7,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.FirstPage;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
  * Passes a database on, and checks its first page, its size, and the hash that etcd appends. It

@@ -1,8 +1,8 @@
 package sh.crit.e2d.snapshot.internal.pipeline;
 
 import java.util.Optional;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.spi.crypto.SealFormat;
 
 /**
  * What was written or read, available at the end.

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.OpenedInputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
-import sh.crit.e2d.spi.crypto.OpenedInputStream;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
  * Converts a stored object to a database. It recognises the format by magic numbers, never by

@@ -1,7 +1,7 @@
 package sh.crit.e2d.snapshot.internal.recording;
 
-import sh.crit.e2d.api.service.CompanionView;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.node.CompanionView;
 
 /** Tells whether it is this node's job to make backups and record changes. Any thread. */
 public interface BackupDuty extends AutoCloseable {

@@ -5,11 +5,11 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Gives the recorder of leases its turns on the leader's node, and reports when they keep failing.

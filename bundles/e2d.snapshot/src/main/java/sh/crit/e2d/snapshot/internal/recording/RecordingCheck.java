@@ -13,6 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -27,8 +29,6 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Finds out whether changes are stored, without relying on any recorder: it notes a revision of

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
-import sh.crit.e2d.spi.notice.Loop;
 
 /** Gives the recorder one turn after another, whatever the last one has thrown. */
 public final class RecordingLoop implements AutoCloseable {

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.RescueView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.text.TypedTime;
+import sh.crit.e2d.internal.snapshot.RescueView;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
@@ -43,7 +43,7 @@ public record Rescuer(
   static final String OPERATION = "snapshot.rescue";
   private static final int ERRORS_SHOWN = 3;
 
-  /** See {@link sh.crit.e2d.api.service.Snapshots#rescue}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Snapshots#rescue}. */
   public RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException {
     Instant time = time(at);
     try (Store source = stores.openArgument("the store to read", url);

@@ -47,7 +47,7 @@ public record StoreCheck(
   private static final String LIFECYCLE = "lifecycle";
   private static final String MANUAL = "docs/operate/versions.md of the manual";
 
-  /** See {@link sh.crit.e2d.api.service.Snapshots#check}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Snapshots#check}. */
   public List<Finding> findings(String node) {
     FutureTask<List<Finding>> trial = new FutureTask<>(() -> tried(node));
     DaemonThreads.start("e2d-store-check", trial);

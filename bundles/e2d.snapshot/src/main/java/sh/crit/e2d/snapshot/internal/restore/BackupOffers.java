@@ -10,8 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState.Choice;
-import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.internal.cluster.BackupState.Choice;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -32,10 +36,6 @@ import sh.crit.e2d.snapshot.internal.retention.Pruner;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
-import sh.crit.e2d.spi.etcd.LastSessions;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /**
  * Offers core the state that {@link StateChooser} has chosen, fetches it, and sees to it that no

@@ -6,9 +6,9 @@ import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.pipeline.DbDigest;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
 
 /**
  * What a database and the files that are made from it need beside the {@link DiskReserve}.

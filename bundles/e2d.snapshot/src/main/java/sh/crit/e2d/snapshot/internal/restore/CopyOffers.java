@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState.Choice;
-import sh.crit.e2d.api.model.RestoreTrace;
+import sh.crit.e2d.internal.cluster.BackupState.Choice;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
-import sh.crit.e2d.spi.etcd.LastSessions;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /**
  * The offers of a cluster that begins as a copy: its own backups, and until it has one those of the

@@ -3,9 +3,9 @@ package sh.crit.e2d.snapshot.internal.restore;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.internal.cluster.BackupState.Choice;
+import sh.crit.e2d.internal.snapshot.Backups.Offer;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
-import sh.crit.e2d.spi.snapshot.Backups.Offer;
 
 /**
  * The question that is put to the operator about the newest state, and the answer. An answer holds

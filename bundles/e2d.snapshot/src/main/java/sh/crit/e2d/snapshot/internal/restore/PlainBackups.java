@@ -3,7 +3,7 @@ package sh.crit.e2d.snapshot.internal.restore;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupProblems;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;

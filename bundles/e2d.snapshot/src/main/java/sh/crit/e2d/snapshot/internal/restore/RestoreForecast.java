@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import sh.crit.e2d.api.service.RestoreView.Phase;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
 import sh.crit.e2d.snapshot.internal.delta.Point;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

@@ -10,7 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.BackupState.Choice;
+import sh.crit.e2d.internal.cluster.BackupState.Choice;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.Backups.Offer;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -21,8 +23,6 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.restore.UnappliedChanges.Stuck;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.Backups.Offer;
 
 /**
  * Chooses the state that is offered for a restore: the newest of the history, or an earlier one if

@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.DiskReserve;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -14,7 +15,6 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.store.LocalDisks;
 import sh.crit.e2d.snapshot.internal.store.StoreFolder;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Watches a store on a disk that etcd or a kubelet needs. It warns first, then shortens the history

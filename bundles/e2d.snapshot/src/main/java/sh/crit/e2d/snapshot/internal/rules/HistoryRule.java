@@ -1,7 +1,7 @@
 package sh.crit.e2d.snapshot.internal.rules;
 
 import java.util.Set;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Diverged;
 import sh.crit.e2d.snapshot.internal.rules.HistoryRelation.Reason;
 

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.Backoff;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * Does some work at regular intervals on the leader's node, and again soon after a failure. The

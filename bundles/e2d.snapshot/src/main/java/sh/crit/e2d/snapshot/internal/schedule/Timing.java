@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /** Clock and threads, which tests replace. */
 public interface Timing extends InstantSource {
@@ -13,7 +13,7 @@ public interface Timing extends InstantSource {
 
   /**
    * Runs a task on another thread after a delay, unless this is closed before. Nobody learns what
-   * the task throws, so it should be the turn of a {@link sh.crit.e2d.spi.notice.Loop}.
+   * the task throws, so it should be the turn of a {@link sh.crit.e2d.internal.runtime.Loop}.
    */
   void after(Duration delay, Runnable task);
 

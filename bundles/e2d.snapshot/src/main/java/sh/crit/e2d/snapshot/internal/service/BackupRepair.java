@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.vitals.DataComparison;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.make.MajorityCheck;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.vitals.DataComparison;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /**
  * Marks the backups of a member that differs, and has a good one follow. Safe for several threads.

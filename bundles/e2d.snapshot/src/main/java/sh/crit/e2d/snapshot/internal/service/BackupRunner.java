@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -24,7 +25,6 @@ import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
 import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
 
 /** Makes and deletes backups under the {@link BackupLock}, and reports the results. Any thread. */
 public final class BackupRunner {

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.store.Stores;
-import sh.crit.e2d.spi.notice.Loop;
 import sh.crit.e2d.spi.storage.Store;
 
 /**

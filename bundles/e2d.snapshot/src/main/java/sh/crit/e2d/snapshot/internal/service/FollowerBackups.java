@@ -3,7 +3,8 @@ package sh.crit.e2d.snapshot.internal.service;
 import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
@@ -15,7 +16,6 @@ import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /**
  * Makes backups on a node that is not the leader's, when the store that it sees gets none: the

@@ -10,16 +10,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.DoctorView;
-import sh.crit.e2d.api.service.ExportView;
-import sh.crit.e2d.api.service.RescueView;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.Snapshots.Drill;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.ExportView;
+import sh.crit.e2d.internal.snapshot.RescueView;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
+import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -47,7 +48,6 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
 
 /** The commands for backups. Each opens the store, does its work and closes the store. */
 public final class SnapshotService implements Snapshots {

@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -14,7 +15,6 @@ import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
 
 /** The regular reading of the store on every node, and the scheduled restore tests. */
 public record StoreRounds(

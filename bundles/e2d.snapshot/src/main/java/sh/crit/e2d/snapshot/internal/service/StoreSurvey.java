@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;

@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.files.ProcessRecord;
 import sh.crit.e2d.common.concurrent.Backoff;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Stores what the member has while its etcd runs without a quorum. No node records then, and this

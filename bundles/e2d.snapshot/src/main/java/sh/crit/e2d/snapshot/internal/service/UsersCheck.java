@@ -6,6 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -17,9 +20,6 @@ import sh.crit.e2d.snapshot.internal.recording.BackupDuty;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
 import sh.crit.e2d.snapshot.internal.schedule.BackupQueue;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.etcd.MemberRemains;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Acts on a change of users or roles, which only full backups contain. It notes the change in the

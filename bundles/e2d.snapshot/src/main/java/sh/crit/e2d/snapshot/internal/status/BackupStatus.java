@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Notice;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.api.service.WarningCode;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 

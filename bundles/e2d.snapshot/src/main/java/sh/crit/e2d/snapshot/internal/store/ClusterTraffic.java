@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 
 /** Adds up what all nodes have asked of the store. Safe for several threads. */

@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupOutlook;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.runtime.Loop;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -18,7 +19,6 @@ import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
 import sh.crit.e2d.snapshot.internal.delta.Span;
 import sh.crit.e2d.snapshot.internal.delta.Spans;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Finds out what can be restored, how fast, and at what cost, but only when somebody asks. The
@@ -44,7 +44,7 @@ public final class StoreOutlook {
     this.traffic = new Answer<>(() -> Optional.of(cluster.total()));
   }
 
-  /** See {@link sh.crit.e2d.api.service.Snapshots#outlook}. */
+  /** See {@link sh.crit.e2d.internal.snapshot.Snapshots#outlook}. */
   public BackupOutlook get(Duration age, Duration timeout) {
     long end = System.nanoTime() + timeout.toNanos();
     restorable.refresh(age);

@@ -11,8 +11,8 @@ import java.util.Random;
 import java.util.zip.Inflater;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.testing.CtlEtcd;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /** The JDK and gunzip read what was compressed in pieces. */
 class BlockDeflaterTest {

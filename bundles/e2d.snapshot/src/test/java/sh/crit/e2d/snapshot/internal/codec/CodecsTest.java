@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.FinishingOutputStream;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 @Tag("long")
 class CodecsTest {

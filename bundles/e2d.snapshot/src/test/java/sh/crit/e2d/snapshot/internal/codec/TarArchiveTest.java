@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** The checks that the library does not make. The second header begins at byte 1536. */
 class TarArchiveTest {

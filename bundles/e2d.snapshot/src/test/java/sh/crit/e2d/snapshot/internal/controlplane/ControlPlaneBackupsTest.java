@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.ControlPlaneView;
-import sh.crit.e2d.api.service.ExportView;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.ControlPlaneView;
+import sh.crit.e2d.internal.snapshot.ExportView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -35,7 +36,6 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.spi.command.TextLayout;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 class ControlPlaneBackupsTest {
   @TempDir Path dir;

@@ -11,9 +11,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes;
 
 /** A control plane whose data needs one key in one file. */
 final class FakeControlPlanes implements ControlPlanes, ControlPlanes.Inspection {

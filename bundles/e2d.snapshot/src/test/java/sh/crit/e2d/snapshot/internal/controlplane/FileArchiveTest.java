@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 class FileArchiveTest {
   private static final FileVersion VERSION = FileVersion.of(-1, "n1", 1000);

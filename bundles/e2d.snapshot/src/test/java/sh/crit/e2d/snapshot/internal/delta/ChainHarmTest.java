@@ -23,11 +23,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.storage.Store;
 
 /** A damaged chunk ends the chain at that point, with one clear message. */

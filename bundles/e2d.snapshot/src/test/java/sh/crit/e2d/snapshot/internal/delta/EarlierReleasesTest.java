@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
-import sh.crit.e2d.spi.snapshot.Backups;
 
 /** Restores what the appliances of earlier releases have stored; see {@code stored/README.md}. */
 @Tag("long")

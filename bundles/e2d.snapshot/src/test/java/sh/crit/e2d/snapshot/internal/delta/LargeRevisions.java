@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.snapshot.Replication.Changes;
+import sh.crit.e2d.internal.snapshot.Replication.Changes;
 
 /** The program that {@link LargeRevisionsTest} runs in a small heap. */
 final class LargeRevisions {

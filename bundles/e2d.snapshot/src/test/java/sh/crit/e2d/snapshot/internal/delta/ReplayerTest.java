@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.RestoreTerms.Replay;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.Deadline;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
-import sh.crit.e2d.spi.crypto.SealFormat;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.storage.file.internal.FileStorage;
 

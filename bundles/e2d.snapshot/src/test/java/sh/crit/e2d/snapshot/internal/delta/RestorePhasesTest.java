@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.service.RestoreView;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** A real restore reports each of its phases. */
 class RestorePhasesTest {

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.snapshot.Backups;
 
 /**
  * Writes, leases, backups on any node, changes of the leader, restarts, nodes that cannot write and

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.etcd.Bytes;
 
 /** A node with {@code snapshot.interval: auto} and all its schedules. */
 @ExtendWith(Quiet.class)

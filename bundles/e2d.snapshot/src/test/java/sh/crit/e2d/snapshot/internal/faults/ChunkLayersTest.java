@@ -16,11 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
-import sh.crit.e2d.spi.crypto.SealFormat;
 import sh.crit.e2d.spi.storage.Condition;
 
 /** What the compression and the encryption around a chunk reveal, and who can read them. */

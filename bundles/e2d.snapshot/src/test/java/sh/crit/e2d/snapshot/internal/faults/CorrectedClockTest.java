@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.BackupOutlook;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 
 /** Backups and changes were stored while the clock was ten hours ahead. */
 @ExtendWith(Quiet.class)

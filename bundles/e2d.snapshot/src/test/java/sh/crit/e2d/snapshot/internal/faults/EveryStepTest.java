@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.spi.snapshot.Backups;
 
 /**
  * Each fault at each step of everything that is done with a store: whatever happens, what was there

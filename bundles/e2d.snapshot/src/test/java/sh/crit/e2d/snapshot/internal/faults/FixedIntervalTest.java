@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
 
 /** A node with the default interval of five minutes, and all its schedules. */
 @ExtendWith(Quiet.class)

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
 /** The newest keys can be had only with users that have been changed since. */

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 /**
  * One random schedule of production, its clones and other clusters at one store. After each step, a

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** What is taken from the store as the newest state has the latest writes, or says that not. */
 @ExtendWith(Quiet.class)

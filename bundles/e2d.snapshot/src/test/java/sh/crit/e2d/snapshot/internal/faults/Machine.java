@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.Stores;
-import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 

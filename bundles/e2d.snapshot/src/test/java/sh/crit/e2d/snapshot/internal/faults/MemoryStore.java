@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.Store;

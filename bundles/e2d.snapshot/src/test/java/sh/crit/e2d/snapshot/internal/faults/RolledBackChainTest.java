@@ -9,12 +9,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
-import sh.crit.e2d.spi.snapshot.Replication;
 
 /** Older data was put back below a chain of changes that had come further. */
 class RolledBackChainTest {

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
 
 /** One member of a site's cluster. */
 @SuppressWarnings("overloads")

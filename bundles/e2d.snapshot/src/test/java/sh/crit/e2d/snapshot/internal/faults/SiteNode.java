@@ -10,9 +10,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.StoreStanding;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.owner.StoreOwnership;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
@@ -20,9 +23,6 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.FakeRestore;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.owner.StoreOwnership;
 
 /** The real backup code of one node, and the turns that core takes for it. */
 final class SiteNode {

@@ -8,10 +8,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
-import sh.crit.e2d.spi.snapshot.Backups;
 
 /** What has to be so of a store whatever has happened: found out by nodes that know nothing. */
 final class Soundness {

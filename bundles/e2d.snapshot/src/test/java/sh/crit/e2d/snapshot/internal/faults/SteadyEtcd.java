@@ -19,19 +19,19 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter.OldRevisions;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseWriter;
-import sh.crit.e2d.spi.etcd.DatabaseWriter.OldRevisions;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
 
 /**
  * An etcd of any size that makes one revision at each step of time. Revisions follow from their

@@ -18,9 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
@@ -29,9 +32,6 @@ import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
-import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.spi.storage.StorageProvider;
 
 /** The store has intact changes that etcd refuses, here the deletion of a key that never was. */

@@ -23,10 +23,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.LiveLease;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.snapshot.Backups.Basis;
 import sh.crit.e2d.snapshot.internal.lease.LeaseRecord.Moment;
-import sh.crit.e2d.spi.etcd.EtcdChanges.LiveLease;
-import sh.crit.e2d.spi.etcd.KnownLeases;
-import sh.crit.e2d.spi.snapshot.Backups.Basis;
 
 /** From the looks at a cluster's leases to those of a restored state. Times are seconds. */
 class LeaseFatesTest {

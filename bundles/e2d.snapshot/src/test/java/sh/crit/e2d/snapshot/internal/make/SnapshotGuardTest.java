@@ -26,10 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdContent;
 
 /** A member is released from its snapshot whatever the store does. */
 class SnapshotGuardTest {

@@ -24,40 +24,29 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.FakeRestore;
 import sh.crit.e2d.snapshot.internal.testing.NoChanges;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
-import sh.crit.e2d.spi.notice.WarningSource;
-import sh.crit.e2d.spi.snapshot.Backups;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** Runs the packaged bundle in a real framework, whose services appear one after the other. */
 class SnapshotOSGiTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String[] SHARED = {
-    "sh.crit.e2d.api.error",
-    "sh.crit.e2d.api.files",
-    "sh.crit.e2d.api.model",
-    "sh.crit.e2d.api.service",
-    "sh.crit.e2d.spi.command",
-    "sh.crit.e2d.spi.crypto",
-    "sh.crit.e2d.spi.discovery",
-    "sh.crit.e2d.spi.etcd",
-    "sh.crit.e2d.spi.owner",
-    "sh.crit.e2d.spi.gossip",
-    "sh.crit.e2d.spi.notice",
-    "sh.crit.e2d.spi.snapshot",
-    "sh.crit.e2d.spi.storage",
-    "sh.crit.e2d.spi.vitals",
+    "sh.crit.e2d.api.",
+    "sh.crit.e2d.spi.",
+    "sh.crit.e2d.internal.",
     "com.google.gson",
     "org.slf4j",
     "org.slf4j.event",

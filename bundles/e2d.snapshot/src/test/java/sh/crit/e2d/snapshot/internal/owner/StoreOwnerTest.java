@@ -2,9 +2,9 @@ package sh.crit.e2d.snapshot.internal.owner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static sh.crit.e2d.spi.owner.Claimant.Role.DOWN;
-import static sh.crit.e2d.spi.owner.Claimant.Role.EMPTY;
-import static sh.crit.e2d.spi.owner.Claimant.Role.SERVING;
+import static sh.crit.e2d.internal.owner.Claimant.Role.DOWN;
+import static sh.crit.e2d.internal.owner.Claimant.Role.EMPTY;
+import static sh.crit.e2d.internal.owner.Claimant.Role.SERVING;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,18 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.model.StoreStanding.Verdict;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.OwnerBookmark;
+import sh.crit.e2d.internal.owner.Party;
+import sh.crit.e2d.internal.snapshot.Backups;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
-import sh.crit.e2d.spi.owner.Claimant;
-import sh.crit.e2d.spi.owner.OwnerBookmark;
-import sh.crit.e2d.spi.owner.Party;
-import sh.crit.e2d.spi.snapshot.Backups;
-import sh.crit.e2d.spi.snapshot.RestoreTime;
 
 class StoreOwnerTest {
   @TempDir Path dir;

@@ -23,10 +23,10 @@ import javax.net.ssl.SSLContext;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.crypto.internal.BouncyClusterKeys;
 import sh.crit.e2d.crypto.internal.StreamingSnapshotCipher;
+import sh.crit.e2d.internal.crypto.ClusterKeys;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.spi.crypto.ClusterKeys;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
 
 /** Databases like those from etcd, and backups of them in memory. */
 public final class SampleSnapshots {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
-import sh.crit.e2d.spi.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
 /** Unpacking a compressed backup of unknown size stops before etcd's disk is full. */
 class BackupSpaceTest {

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
-import sh.crit.e2d.spi.owner.Claimant;
 
 /** Which backup a restore uses when several clusters store backups. */
 class NewestTest {

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
@@ -26,7 +27,6 @@ import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.Stores;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
-import sh.crit.e2d.spi.snapshot.Backups;
 
 /** The backups that core is offered to restore a cluster. */
 class OffersTest {
@@ -98,7 +98,7 @@ class OffersTest {
         Duration.ofMinutes(5),
         new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
         Optional.empty(),
-        new sh.crit.e2d.api.files.NodeFiles(dir),
+        new sh.crit.e2d.internal.files.NodeFiles(dir),
         FakeEtcd.ENDPOINT,
         Duration.ZERO,
         Bench.DEFAULT_RETENTION,
@@ -106,7 +106,7 @@ class OffersTest {
         false,
         Duration.ZERO,
         false,
-        new sh.crit.e2d.api.files.NodeFiles(dir).database(),
+        new sh.crit.e2d.internal.files.NodeFiles(dir).database(),
         Optional.empty());
   }
 

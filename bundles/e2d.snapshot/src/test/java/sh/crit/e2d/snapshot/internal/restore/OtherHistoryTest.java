@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.model.RestoreTrace;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
-import sh.crit.e2d.spi.owner.Claimant;
 
 class OtherHistoryTest {
   @TempDir Path dir;

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.BackupView;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
-import sh.crit.e2d.spi.snapshot.StoredHistory;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 
 /** The store and etcd's data are on one disk of 16 MiB, and a backup has 1 MiB. */

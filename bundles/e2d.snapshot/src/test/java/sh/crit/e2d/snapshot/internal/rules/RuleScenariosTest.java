@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import sh.crit.e2d.api.model.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding;
 
 class RuleScenariosTest {
   @ParameterizedTest(name = "{0}")

@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots.Drill;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
 
 /** The commands to verify, test, prune, copy and unpack backups. */
 class VerbsTest {

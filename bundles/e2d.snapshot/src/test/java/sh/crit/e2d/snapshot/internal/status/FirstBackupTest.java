@@ -8,9 +8,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Notice;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.snapshot.BackupView;
 
 /** What a new cluster says before and just after its first backup. */
 class FirstBackupTest {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 
 /** Records its calls and the restored bytes. */
 public final class FakeRestore implements EtcdRestore {

@@ -2,7 +2,7 @@ package sh.crit.e2d.snapshot.internal.testing;
 
 import java.time.Duration;
 import java.util.OptionalLong;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 
 /** For nodes that store no changes between backups; every call is an error. */
 public final class NoChanges implements EtcdChanges {

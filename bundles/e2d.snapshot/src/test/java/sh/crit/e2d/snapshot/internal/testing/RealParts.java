@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdContent;
-import sh.crit.e2d.spi.etcd.EtcdRestore;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdContent;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 
 /** Services of etcd that use its own command line tools. */
 public final class RealParts implements EtcdContent, EtcdCluster, EtcdRestore {

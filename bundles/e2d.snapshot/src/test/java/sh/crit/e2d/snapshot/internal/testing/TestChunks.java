@@ -2,10 +2,10 @@ package sh.crit.e2d.snapshot.internal.testing;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
-import sh.crit.e2d.spi.crypto.SnapshotCipher;
 
 /** Creates chunk stores that spool to the system's temporary directory. */
 public final class TestChunks {

@@ -16,11 +16,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
 /** The keys that a cluster has changed after the last revision that its successor got. */

@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.HexId;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
-import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.snapshot.Replication;
 
 /**
  * What a cluster is, or was, a standby of; kept in its own etcd.

@@ -1,7 +1,7 @@
 package sh.crit.e2d.standby.internal.state;
 
 import java.time.Duration;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
 
 /**
  * What a primary with standbys writes to its store every few seconds. Without it a standby could

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
-import sh.crit.e2d.spi.etcd.LastSessions;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /** Turns a standby into a primary, in two steps that any of its nodes may take. */
 public record Promotion(StandbyParts parts) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
 /** Keeps a takeover and a restore of the same standby from running at the same time. */
 public record RestoreGuard(StandbyParts parts) {

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
  * What a node must know before its etcd starts: whether that may take writes. Safe for several

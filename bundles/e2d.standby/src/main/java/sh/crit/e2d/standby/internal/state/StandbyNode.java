@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.order.PreparedOrder;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.order.PreparedOrder;
 
 /** The node, for all that has to do with standbys. Any thread. */
 public interface StandbyNode {

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.spi.snapshot.Replication;
+import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.spi.storage.Condition;
 
 /**

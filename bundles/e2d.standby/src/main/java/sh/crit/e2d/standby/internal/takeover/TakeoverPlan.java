@@ -2,7 +2,7 @@ package sh.crit.e2d.standby.internal.takeover;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.standby.internal.follow.ChangeApplier;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;

@@ -41,10 +41,9 @@ class S3OSGiTest {
     framework.start(
         cache,
         shared(
-            "sh.crit.e2d.api.error",
-            "sh.crit.e2d.spi.http",
-            "sh.crit.e2d.spi.notice",
-            "sh.crit.e2d.spi.storage",
+            "sh.crit.e2d.api.",
+            "sh.crit.e2d.spi.",
+            "sh.crit.e2d.internal.",
             "org.slf4j",
             "org.slf4j.event",
             "org.slf4j.spi",

@@ -2,10 +2,10 @@ package sh.crit.e2d.vitals.internal.content;
 
 import java.time.Duration;
 import java.util.List;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 
 /**
  * Keeps a copy from outvoting the member that has the right data. A member that joins, or has

@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Tells from the member's files whether its database may be a copy of a leader's.

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Slice;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.vitals.internal.content.SliceQuestions.Match;
 
 /**

@@ -2,12 +2,12 @@ package sh.crit.e2d.vitals.internal.content;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 
 /**
  * The result of a comparison.

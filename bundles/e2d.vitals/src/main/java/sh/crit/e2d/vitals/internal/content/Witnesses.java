@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdRecords;
-import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 
 /**
  * The etcds of the voters, which alone decide whether keys differ. A read of a key at a revision

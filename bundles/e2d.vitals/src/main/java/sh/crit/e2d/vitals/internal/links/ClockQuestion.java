@@ -2,9 +2,9 @@ package sh.crit.e2d.vitals.internal.links;
 
 import java.time.Duration;
 import java.util.Optional;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.probes.ClockOffset;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
 
 /** Asks another node for its time. Earlier versions reply that they do not know the topic. */
 final class ClockQuestion {

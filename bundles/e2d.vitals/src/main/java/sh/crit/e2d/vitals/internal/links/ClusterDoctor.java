@@ -7,23 +7,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Vitals.Port;
-import sh.crit.e2d.api.model.Vitals.Timers;
-import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.probes.DiskCheck;
 import sh.crit.e2d.probes.LimitChecks;
 import sh.crit.e2d.probes.LinkChecks;
-import sh.crit.e2d.spi.discovery.PlatformCheck;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
 
 /**
  * Checks this running node when it is asked to, and gathers the findings of the others.

@@ -1,11 +1,11 @@
 package sh.crit.e2d.vitals.internal.local;
 
 import java.util.Optional;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Vitals.Crashes;
-import sh.crit.e2d.api.model.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Vitals.Crashes;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
 
 /**
  * Counts and explains the exits of etcd that nobody asked for. One thread at a time.

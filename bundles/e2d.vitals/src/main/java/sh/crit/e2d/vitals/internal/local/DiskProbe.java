@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Disk;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.SyncTime;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Disk;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Writes to the disk of the data directory. {@link #measure} blocks with the disk, and so has a

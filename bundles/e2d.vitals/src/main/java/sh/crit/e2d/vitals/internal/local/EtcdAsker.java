@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /**
  * The questions to this node's etcd. On a standby, the client sends them past the read-only proxy.

@@ -6,11 +6,11 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.Vitals;
 import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.machine.ProcessorUse;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * For how long a silent etcd has done no work on its database. In doubt it works, because an idle

@@ -2,13 +2,13 @@ package sh.crit.e2d.vitals.internal.local;
 
 import java.util.Optional;
 import java.util.OptionalLong;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Vitals.Crashes;
-import sh.crit.e2d.api.model.Vitals.Processor;
-import sh.crit.e2d.api.model.Vitals.Progress;
-import sh.crit.e2d.api.model.Vitals.Ram;
 import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.machine.ProcessorUse;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Vitals.Crashes;
+import sh.crit.e2d.internal.cluster.Vitals.Processor;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Vitals.Ram;
 
 /**
  * What the kernel counts about etcd, from one process to the next and in between. Any thread;

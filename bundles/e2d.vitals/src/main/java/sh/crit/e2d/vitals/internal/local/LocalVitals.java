@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.PeerSighting;
-import sh.crit.e2d.api.model.Vitals.Crashes;
-import sh.crit.e2d.api.model.Vitals.Disk;
-import sh.crit.e2d.api.model.Vitals.Processor;
-import sh.crit.e2d.api.model.Vitals.Progress;
-import sh.crit.e2d.api.model.Vitals.Ram;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.process.ProcessInfo;
-import sh.crit.e2d.spi.etcd.EtcdProcess;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.notice.Loop;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.Vitals.Crashes;
+import sh.crit.e2d.internal.cluster.Vitals.Disk;
+import sh.crit.e2d.internal.cluster.Vitals.Processor;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Vitals.Ram;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * Measures this machine and its etcd. Whatever can block has a loop of its own, so that the other

@@ -3,8 +3,8 @@ package sh.crit.e2d.vitals.internal.local;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.api.model.Vitals.Processor;
 import sh.crit.e2d.common.machine.ProcessorUse;
+import sh.crit.e2d.internal.cluster.Vitals.Processor;
 
 /** How long one process in one set of control groups waits for a processor. One thread. */
 final class ProcessorMeter {

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Progress;
 import sh.crit.e2d.common.process.ProcessInfo;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
-import sh.crit.e2d.spi.etcd.EtcdStatistics.Reaction;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
 /**
  * Whether one etcd process answers, applies its log and keeps up. One thread measures, and any may

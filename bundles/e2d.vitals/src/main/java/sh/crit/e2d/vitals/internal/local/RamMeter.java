@@ -1,9 +1,9 @@
 package sh.crit.e2d.vitals.internal.local;
 
 import java.util.Optional;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Ram;
 import sh.crit.e2d.common.machine.ControlGroups.MemoryLimit;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Ram;
 
 /** Rounds the figures of memory, and the finer the less is left. One thread. */
 final class RamMeter {

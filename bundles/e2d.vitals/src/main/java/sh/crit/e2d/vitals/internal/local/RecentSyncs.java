@@ -3,8 +3,8 @@ package sh.crit.e2d.vitals.internal.local;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /** The last five times that a sync took. Any thread. */
 final class RecentSyncs {

@@ -3,10 +3,10 @@ package sh.crit.e2d.vitals.internal.local;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Progress;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
  * For how long a member has lacked a revision that others had. A member that trails under load

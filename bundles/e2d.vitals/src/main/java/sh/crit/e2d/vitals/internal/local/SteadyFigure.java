@@ -1,6 +1,6 @@
 package sh.crit.e2d.vitals.internal.local;
 
-import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /** A figure that follows a large change at once, and a small one only if it lasts. One thread. */
 final class SteadyFigure {

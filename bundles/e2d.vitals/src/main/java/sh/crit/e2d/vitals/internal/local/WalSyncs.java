@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
 
 /**
  * The syncs of etcd's own log, which may be slow although those of this process are not. Each

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdRecords.KeyAt;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Position;
-import sh.crit.e2d.spi.etcd.EtcdRecords.Slice;
-import sh.crit.e2d.spi.vitals.DataComparison;
-import sh.crit.e2d.spi.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.vitals.DataComparison;
+import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.room.Seats;
 

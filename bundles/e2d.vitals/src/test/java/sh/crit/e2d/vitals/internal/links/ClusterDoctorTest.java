@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Vitals.Timers;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 class ClusterDoctorTest {
   @TempDir Path dir;

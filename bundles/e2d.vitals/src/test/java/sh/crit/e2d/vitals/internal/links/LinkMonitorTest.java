@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.model.Vitals;
-import sh.crit.e2d.api.model.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.probes.ClockOffset;
 import sh.crit.e2d.probes.PortProbe;
 

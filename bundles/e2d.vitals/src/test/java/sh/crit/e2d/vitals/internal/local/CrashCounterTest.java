@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.api.model.EtcdExit.Reason;
-import sh.crit.e2d.api.model.EtcdProcessState;
-import sh.crit.e2d.api.model.Vitals.Crashes;
-import sh.crit.e2d.api.model.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Vitals.Crashes;
+import sh.crit.e2d.internal.cluster.Vitals.Progress;
 
 class CrashCounterTest {
   private static final Progress SERVING = new Progress(1, 0, 0, true, true, 0, 0);

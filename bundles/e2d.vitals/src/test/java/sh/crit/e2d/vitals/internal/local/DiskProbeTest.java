@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.files.NodeFiles;
-import sh.crit.e2d.api.model.Vitals.Disk;
-import sh.crit.e2d.api.model.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Vitals.Disk;
+import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 
 class DiskProbeTest {

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.DataDescriptor;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 class RevisionLagTest {
   private final RevisionLag lag = new RevisionLag();

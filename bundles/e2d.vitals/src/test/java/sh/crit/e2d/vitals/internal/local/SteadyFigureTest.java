@@ -3,7 +3,7 @@ package sh.crit.e2d.vitals.internal.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Vitals;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 class SteadyFigureTest {
   @Test

@@ -15,12 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.api.service.DeliveryView;
-import sh.crit.e2d.api.service.KeyNames;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.node.DeliveryView;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.spi.http.Reply;
-import sh.crit.e2d.spi.notice.Loop;
 
 /**
  * Decides when an alert is sent. Every node follows the state; the one whose turn it is sends what

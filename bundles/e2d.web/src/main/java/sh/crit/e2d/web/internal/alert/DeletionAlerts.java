@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**

@@ -1,9 +1,9 @@
 package sh.crit.e2d.web.internal.history;
 
 import java.time.Instant;
-import sh.crit.e2d.api.model.FoundingNames;
-import sh.crit.e2d.api.service.KeyNames;
-import sh.crit.e2d.api.service.MassDeletionView;
+import sh.crit.e2d.internal.cluster.FoundingNames;
+import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
 /**
  * Something that happened. Nodes send these to each other, so any field may be missing or too long.

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.HealingCause;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.node.HealingCause;
 
 /** Words for ailments and healings that depend neither on figures nor on what peers say. */
 final class AilmentWords {

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
 import sh.crit.e2d.common.process.JavaInstallation;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
  * Compares the backups in the store with what the interval promises. A cluster without writes gets

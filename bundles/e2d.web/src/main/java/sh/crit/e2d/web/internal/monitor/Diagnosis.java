@@ -10,10 +10,10 @@ import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /** Puts the gravest trouble of a cluster into one sentence. */
 final class Diagnosis {

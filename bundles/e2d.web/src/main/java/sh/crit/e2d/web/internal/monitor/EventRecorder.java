@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.service.ExplanationView;
-import sh.crit.e2d.api.service.HealingCause;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.PastOrderView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.node.ExplanationView;
+import sh.crit.e2d.internal.node.HealingCause;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.order.PastOrderView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 

@@ -3,10 +3,10 @@ package sh.crit.e2d.web.internal.monitor;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.api.service.Assessment;
-import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.spi.notice.Triage;
+import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 

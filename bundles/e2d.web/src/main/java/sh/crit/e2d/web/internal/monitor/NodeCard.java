@@ -1,6 +1,6 @@
 package sh.crit.e2d.web.internal.monitor;
 
-import sh.crit.e2d.api.model.NodeStatus;
+import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
  * A node on the page.

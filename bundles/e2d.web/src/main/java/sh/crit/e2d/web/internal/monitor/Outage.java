@@ -7,10 +7,10 @@ import static sh.crit.e2d.web.internal.monitor.Headline.verb;
 import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
 
 import java.util.List;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.Notice;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Notice;
 
 /** Says why a cluster does not serve. */
 final class Outage {

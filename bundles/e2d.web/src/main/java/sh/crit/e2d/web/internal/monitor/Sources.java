@@ -2,17 +2,17 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.service.ClientCertificateView;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.MassDeletions;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.Snapshots;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
-import sh.crit.e2d.spi.etcd.EtcdStatistics;
-import sh.crit.e2d.spi.etcd.EtcdUsers;
-import sh.crit.e2d.spi.gossip.Gossip;
-import sh.crit.e2d.spi.gossip.Questions;
+import sh.crit.e2d.internal.crypto.ClientCertificateView;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.internal.etcd.client.EtcdUsers;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.MassDeletions;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** The services that are monitored. Each is empty while it is not active. Any thread. */
 public interface Sources {

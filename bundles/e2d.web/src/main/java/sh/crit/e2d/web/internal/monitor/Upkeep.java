@@ -7,11 +7,11 @@ import static sh.crit.e2d.web.internal.monitor.Headline.verb;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.service.BackupProblems;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.ClientCertificates;
-import sh.crit.e2d.api.service.KeyUsage;
-import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.crypto.ClientCertificates;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.snapshot.BackupProblems;
 
 /** Finds what a cluster that serves needs of its operator: room, backups and certificates. */
 final class Upkeep {

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.NodeStatusView;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.FakeSources;
 
 class DeletionAlertsTest implements Receiver {

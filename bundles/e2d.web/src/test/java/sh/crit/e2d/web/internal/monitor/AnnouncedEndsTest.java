@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.MachineInfo.Tenure;
+import sh.crit.e2d.internal.cluster.MachineInfo.Tenure;
 
 class AnnouncedEndsTest {
   private final SampleCluster cluster = new SampleCluster();

@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.BackupState;
-import sh.crit.e2d.api.service.BackupView;
-import sh.crit.e2d.api.service.Snapshots;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.web.internal.FakeStore;
 
 /** With an interval of 5 minutes, which promises 15. */

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.Ailment;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.CertificateView;
-import sh.crit.e2d.api.service.ClientCertificates;
-import sh.crit.e2d.api.service.KeyUsage;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.StandbyView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.crypto.ClientCertificates;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.standby.StandbyView;
 
 class DiagnosisTest {
   private final SampleCluster cluster = new SampleCluster();

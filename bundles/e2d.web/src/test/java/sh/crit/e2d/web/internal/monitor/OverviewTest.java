@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import sh.crit.e2d.api.model.MachineInfo;
+import sh.crit.e2d.internal.cluster.MachineInfo;
 
 class OverviewTest {
   @Test

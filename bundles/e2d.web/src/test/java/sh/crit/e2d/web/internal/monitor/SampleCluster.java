@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.api.model.Ailment;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.api.model.MachineInfo;
-import sh.crit.e2d.api.model.NodeInfo;
-import sh.crit.e2d.api.model.NodeStatus;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.api.service.StandbyView;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.FakeSources;
 
 /** Three members as n1 sees them. All is well and n2 leads, until a test changes that. */

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.model.HexId;
-import sh.crit.e2d.api.model.NodeStatus;
-import sh.crit.e2d.api.service.CompanionView;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeStatusView;
-import sh.crit.e2d.spi.etcd.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /** A companion beside n1, whose fellow members serve clients only on their own machines. */
 class UncheckedMembersTest {

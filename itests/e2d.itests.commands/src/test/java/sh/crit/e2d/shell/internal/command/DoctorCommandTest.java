@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.Doctor;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.TextLayout;
+import sh.crit.e2d.vitals.internal.links.Doctor;
 
 class DoctorCommandTest {
   private static CommandResult<?> ask(Result result) throws CommandFailure {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.DeliveryView;
-import sh.crit.e2d.api.service.MassDeletionView;
-import sh.crit.e2d.api.service.MassDeletions;
-import sh.crit.e2d.api.service.Monitoring;
-import sh.crit.e2d.api.service.PageView;
+import sh.crit.e2d.internal.keyspace.MassDeletionView;
+import sh.crit.e2d.internal.keyspace.MassDeletions;
+import sh.crit.e2d.internal.node.DeliveryView;
+import sh.crit.e2d.internal.node.Monitoring;
+import sh.crit.e2d.internal.node.PageView;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.TextLayout;

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.BackupView;
+import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.shell.internal.FakeSnapshots;
 import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.snapshot.internal.command.BackupText;

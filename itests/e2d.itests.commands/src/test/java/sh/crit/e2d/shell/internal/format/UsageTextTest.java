@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.api.service.UsageView;
-import sh.crit.e2d.api.service.UsageView.BusyKey;
-import sh.crit.e2d.api.service.UsageView.LargeKey;
-import sh.crit.e2d.api.service.UsageView.Share;
+import sh.crit.e2d.internal.keyspace.UsageView;
+import sh.crit.e2d.internal.keyspace.UsageView.BusyKey;
+import sh.crit.e2d.internal.keyspace.UsageView.LargeKey;
+import sh.crit.e2d.internal.keyspace.UsageView.Share;
 import sh.crit.e2d.keyspace.internal.command.UsageText;
 import sh.crit.e2d.spi.command.TextLayout;
 

@@ -2,9 +2,9 @@ package sh.crit.e2d.testkit.sim.etcd;
 
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** The first steps of etcd: it uses existing data, creates new data, or refuses to start. */
 final class Bootstrap {

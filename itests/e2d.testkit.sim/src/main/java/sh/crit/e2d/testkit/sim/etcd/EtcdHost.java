@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import sh.crit.e2d.api.model.Ballot;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** A machine with a disk and at most one etcd process, which outlives the appliance. */
 public final class EtcdHost {

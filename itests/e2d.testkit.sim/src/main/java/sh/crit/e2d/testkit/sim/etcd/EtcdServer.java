@@ -3,8 +3,8 @@ package sh.crit.e2d.testkit.sim.etcd;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import sh.crit.e2d.api.model.EtcdExit;
-import sh.crit.e2d.spi.etcd.EtcdLaunch;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.World;
 

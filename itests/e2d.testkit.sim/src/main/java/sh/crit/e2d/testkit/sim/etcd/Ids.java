@@ -1,7 +1,7 @@
 package sh.crit.e2d.testkit.sim.etcd;
 
 import java.util.List;
-import sh.crit.e2d.api.model.HexId;
+import sh.crit.e2d.internal.cluster.HexId;
 
 /** Derives IDs from addresses and tokens, like etcd: the same input gives the same ID. */
 public final class Ids {

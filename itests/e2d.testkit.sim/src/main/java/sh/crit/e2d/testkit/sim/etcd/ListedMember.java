@@ -1,7 +1,7 @@
 package sh.crit.e2d.testkit.sim.etcd;
 
 import java.util.List;
-import sh.crit.e2d.api.model.Member;
+import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * A member in the cluster's list.

@@ -3,7 +3,7 @@ package sh.crit.e2d.testkit.sim.etcd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.api.model.DataDescriptor;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /**
  * etcd's data on disk. Every change of log, term and vote is durable at once, because etcd syncs

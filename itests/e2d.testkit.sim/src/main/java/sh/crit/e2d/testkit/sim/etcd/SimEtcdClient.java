@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.api.model.ClusterReading;
-import sh.crit.e2d.api.model.Member;
-import sh.crit.e2d.spi.etcd.EtcdCluster;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 
 /** A client on one machine. Each call returns at once; its caller adds the delay. */

@@ -14,14 +14,14 @@ import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.api.service.NodeService;
-import sh.crit.e2d.api.service.NodeStatusView;
 import sh.crit.e2d.db.ClusterRecord;
 import sh.crit.e2d.db.ClusterRecord.Seat;
 import sh.crit.e2d.db.E2db;
 import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbTable;
+import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /**
  * Writes the {@link ClusterRecord}, at once and then every minute. Several nodes may do so, because

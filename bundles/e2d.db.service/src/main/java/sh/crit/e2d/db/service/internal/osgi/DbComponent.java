@@ -48,7 +48,7 @@ public final class DbComponent implements E2db {
   private static boolean isInAppliance() {
     try {
       Class.forName(
-          "sh.crit.e2d.api.service.NodeService", false, DbComponent.class.getClassLoader());
+          "sh.crit.e2d.internal.node.NodeService", false, DbComponent.class.getClassLoader());
       return true;
     } catch (ClassNotFoundException e) {
       return false;

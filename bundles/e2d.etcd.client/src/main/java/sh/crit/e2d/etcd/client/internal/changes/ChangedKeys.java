@@ -17,10 +17,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.StreamedCall;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * Finds the keys that were changed after a revision. Only deletions need etcd's history. Keys are
@@ -32,7 +32,7 @@ public record ChangedKeys(String url, ChannelPool channels) {
   private static final int PAGE = 10_000;
   private static final int PAGE_BYTES = 4 << 20;
 
-  /** See {@link sh.crit.e2d.spi.etcd.EtcdStandby#changedAfter}. */
+  /** See {@link sh.crit.e2d.internal.etcd.client.EtcdStandby#changedAfter}. */
   public boolean after(long revision, Consumer<Change> each) throws E2dException {
     UnaryCalls calls = new UnaryCalls("etcd.changed", url, channels, DEADLINE);
     long last = calls.standbyKeys().getHeader().getRevision();

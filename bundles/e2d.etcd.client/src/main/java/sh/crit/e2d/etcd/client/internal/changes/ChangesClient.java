@@ -17,9 +17,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.LeaseCalls;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /** Watches and replays changes over connections that another object owns. */
 public final class ChangesClient implements EtcdChanges {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.etcd.client.internal.StreamedCall;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 
 /**
  * A lease whose revocation makes exactly the changes of a revision. Its keys may lie between

@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.LocalChange;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.LocalChange;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * Applies the revisions of a primary to a standby, each in a transaction of its own while that is

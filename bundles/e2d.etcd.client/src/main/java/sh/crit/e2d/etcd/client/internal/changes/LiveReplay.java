@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Replay;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 
 /** Replays changes in an etcd, with one transaction for each revision. */
 final class LiveReplay implements Replay {

@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * Moves a standby from one position to the next, as a rule in one transaction. Each transaction

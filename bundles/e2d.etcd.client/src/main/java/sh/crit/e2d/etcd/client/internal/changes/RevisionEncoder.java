@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.SpooledChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
  * Turns the changes of one revision back into a transaction that makes exactly these changes, in

@@ -14,9 +14,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
  * Asks an etcd, before a large revision is applied to it, which changes need not be spelt out. A

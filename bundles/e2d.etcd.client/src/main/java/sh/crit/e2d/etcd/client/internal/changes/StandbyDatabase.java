@@ -18,7 +18,7 @@ public final class StandbyDatabase {
     calls = new UnaryCalls("etcd.standby", url, channels, DEADLINE);
   }
 
-  /** As {@link sh.crit.e2d.spi.etcd.EtcdStandby#compact}. */
+  /** As {@link sh.crit.e2d.internal.etcd.client.EtcdStandby#compact}. */
   public void compact(long revision, boolean wait) throws E2dException {
     CompactOption option = CompactOption.builder().withCompactPhysical(wait).build();
     try {

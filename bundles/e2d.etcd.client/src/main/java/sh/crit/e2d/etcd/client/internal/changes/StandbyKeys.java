@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** The keys in which a cluster has its role, and a standby its position. */
 public final class StandbyKeys {

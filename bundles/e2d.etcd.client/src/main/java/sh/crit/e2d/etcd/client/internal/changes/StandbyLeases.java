@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.client.internal.ChannelPool;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdLock;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
-import sh.crit.e2d.spi.etcd.KnownLeases;
-import sh.crit.e2d.spi.etcd.LastSessions;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /**
  * The leases of a standby. The changes of a primary tell of a lease only by its keys: it is granted

@@ -12,10 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Feed;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.SpooledChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Feed;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
 
 /**
  * The revisions of a watch. A thread receives them as they arrive, so that each has its time of

@@ -26,14 +26,14 @@ import sh.crit.e2d.etcd.client.internal.ChannelPool;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.client.internal.TestClients;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.EtcdStandby;
-import sh.crit.e2d.spi.etcd.EtcdStandby.Position;
-import sh.crit.e2d.spi.etcd.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** Deletes more keys than fit one message, in an etcd that is a standby. */

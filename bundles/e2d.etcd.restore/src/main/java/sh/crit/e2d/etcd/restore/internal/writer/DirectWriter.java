@@ -23,13 +23,13 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.ScratchFile;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.DatabaseWriter;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Revision;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * The writer for databases of etcd 3.4 to 3.7.
@@ -71,8 +71,8 @@ public final class DirectWriter implements DatabaseWriter {
   }
 
   /**
-   * See {@link sh.crit.e2d.spi.etcd.EtcdRestore#writer}. A damaged database cannot be told from one
-   * of a later format, so it is left to etcd too.
+   * See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#writer}. A damaged database cannot be
+   * told from one of a later format, so it is left to etcd too.
    *
    * @param directory for temporary files
    */

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 
 /**
  * The latest record of each key that exists. Records are numbered in the order in which they are

@@ -13,7 +13,7 @@ import sh.crit.e2d.common.bbolt.BucketWriter;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
-import sh.crit.e2d.spi.etcd.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * The leases of the backup, and those that were granted for its changes.

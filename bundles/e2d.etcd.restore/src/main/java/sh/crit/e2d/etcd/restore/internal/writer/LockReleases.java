@@ -16,7 +16,7 @@ import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageBuilder;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
-import sh.crit.e2d.spi.etcd.KnownLeases.Lease;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases.Lease;
 
 /**
  * The entries for etcd's log that end the locks which were released in a recovery's lost writes.

@@ -9,10 +9,10 @@ import java.nio.ByteOrder;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.bbolt.EntrySink;
 import sh.crit.e2d.common.files.ScratchFile;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Change;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Delete;
-import sh.crit.e2d.spi.etcd.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /**
  * The records of the changes, in a temporary file. Each follows the lengths of its two parts. They

@@ -14,7 +14,7 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.wal.MalformedMessageException;
 import sh.crit.e2d.etcd.data.internal.wal.MessageBuilder;
 import sh.crit.e2d.etcd.data.internal.wal.MessageFields;
-import sh.crit.e2d.spi.etcd.Bytes;
+import sh.crit.e2d.internal.etcd.data.Bytes;
 
 /** The users in a database that nobody has open: {@code User{1: name, 2: hash, 3: roles}}. */
 public final class UserRecords {

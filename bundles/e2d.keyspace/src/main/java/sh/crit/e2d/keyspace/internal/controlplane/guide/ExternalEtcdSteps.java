@@ -2,7 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /** The restore of an etcd that kubeadm does not run, such as kubespray's systemd service. */
 final class ExternalEtcdSteps {

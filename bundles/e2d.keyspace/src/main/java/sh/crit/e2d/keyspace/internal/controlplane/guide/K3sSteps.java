@@ -2,7 +2,7 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 
 import java.util.ArrayList;
 import java.util.List;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 
 /** The steps for k3s and RKE2, which keep their CAs in etcd, encrypted with the server token. */
 final class K3sSteps {

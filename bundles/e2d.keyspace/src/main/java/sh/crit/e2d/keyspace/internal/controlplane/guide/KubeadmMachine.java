@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
 
 /** What the saved files say about a lost kubeadm machine, and which of them a new one needs. */
 final class KubeadmMachine {

@@ -2,8 +2,8 @@ package sh.crit.e2d.keyspace.internal.controlplane.guide;
 
 import java.nio.file.Path;
 import java.util.Set;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 
 /** Writes the steps that restore a control plane on a new machine. */
 public final class RestoreSteps {

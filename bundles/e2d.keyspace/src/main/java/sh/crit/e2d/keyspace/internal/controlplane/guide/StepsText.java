@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.text.ShellQuoting;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.StaticPod;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
 
 /** Collects comments and commands that are safe to paste into a shell. */
 final class StepsText {

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
+import sh.crit.e2d.internal.snapshot.ControlPlanes.RestoreGuide;
 import sh.crit.e2d.keyspace.internal.controlplane.manifest.YamlValue;
-import sh.crit.e2d.spi.etcd.Bytes;
-import sh.crit.e2d.spi.snapshot.ControlPlaneFiles;
-import sh.crit.e2d.spi.snapshot.ControlPlanes.RestoreGuide;
 
 class RestoreStepsTest {
   private static final String CLUSTER =

@@ -1,9 +1,0 @@
-package sh.crit.e2d.api.model;
-
-/**
- * The last message of a peer and its time.
- *
- * @param info the peer's state
- * @param heardNanos when it was received, on the appliance's monotonic clock
- */
-public record PeerSighting(NodeInfo info, long heardNanos) {}

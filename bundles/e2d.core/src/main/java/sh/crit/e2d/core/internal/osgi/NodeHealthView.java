@@ -1,0 +1,54 @@
+package sh.crit.e2d.core.internal.osgi;
+
+import java.util.List;
+import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.node.HealthChecksView;
+
+/**
+ * The health of one of several nodes.
+ *
+ * @param node its name
+ * @param healthy whether it answered and every check passed
+ * @param problem why it did not answer, in one line; empty if it did
+ * @param checks its checks, in their order; empty without an answer
+ * @param sickness as in {@link HealthChecksView}
+ * @param assessment as in {@link HealthChecksView}
+ */
+public record NodeHealthView(
+    String node,
+    boolean healthy,
+    String problem,
+    List<HealthChecksView.Check> checks,
+    String sickness,
+    Assessment assessment) {
+  public NodeHealthView {
+    checks = List.copyOf(checks);
+  }
+
+  /** Without an assessment. */
+  public NodeHealthView(
+      String node,
+      boolean healthy,
+      String problem,
+      List<HealthChecksView.Check> checks,
+      String sickness) {
+    this(node, healthy, problem, checks, sickness, Assessment.NONE);
+  }
+
+  /** Without a sickness. */
+  public NodeHealthView(
+      String node, boolean healthy, String problem, List<HealthChecksView.Check> checks) {
+    this(node, healthy, problem, checks, "");
+  }
+
+  /** The answer of a node. */
+  public static NodeHealthView of(String node, HealthChecksView health) {
+    return new NodeHealthView(
+        node, health.healthy(), "", health.checks(), health.sickness(), health.assessment());
+  }
+
+  /** A node without an answer. */
+  public static NodeHealthView silent(String node, String problem) {
+    return new NodeHealthView(node, false, problem, List.of());
+  }
+}

@@ -1,0 +1,54 @@
+package sh.crit.e2d.internal.cluster;
+
+import sh.crit.e2d.api.service.MemberView;
+
+/**
+ * What is wrong with a member that is alive.
+ *
+ * @param member its name; empty if all members have the ailment alike, or none can be blamed
+ * @param summary one sentence with the member, the cause and the figures, without a capital letter
+ *     at its start and without a full stop
+ * @param remedy what the operator can do, in the same form
+ */
+public record Ailment(String member, Cause cause, String summary, String remedy) {
+
+  /** The causes. An earlier one is more urgent than a later one, or explains it. */
+  public enum Cause {
+    DATA_DIFFERS,
+    CRASH_LOOP,
+    DISK_FAILS,
+    DISK_STALLED,
+    HUNG,
+    LACKS_FILES,
+    SLOW_DISK,
+    LACKS_PROCESSOR,
+    PEER_PORT_UNREACHABLE,
+    SLOW_LINKS,
+    BEHIND,
+    LACKS_MEMORY,
+    PORT_UNREACHABLE,
+    CLOCK_SKEW;
+
+    /** Whether the member serves its clients badly now. The other causes are warnings. */
+    public boolean impairs() {
+      return compareTo(BEHIND) <= 0;
+    }
+  }
+
+  /** Returns a member with this problem. The member is unhealthy if the problem impairs it. */
+  public MemberView appliedTo(MemberView view) {
+    boolean impaired = !view.name().isEmpty() && member.equals(view.name()) && cause.impairs();
+    return new MemberView(
+        view.name(),
+        view.id(),
+        view.peerUrl(),
+        view.clientUrl(),
+        view.role(),
+        impaired ? MemberView.Status.SICK : view.status(),
+        view.revision(),
+        view.dbSize(),
+        view.stance(),
+        summary(),
+        view.zone());
+  }
+}

@@ -1,0 +1,207 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a node knows about the backups that it can read itself. It checks them and informs its peers
+ * only while its etcd is not running, because then a backup may be needed.
+ *
+ * @param kind what is known
+ * @param newest the newest usable backup, if there is one
+ * @param store a digest of the store's address if all nodes with this address use the same store;
+ *     otherwise empty
+ * @param rejected backups that turned out to be unusable, or that this node cannot get from any
+ *     node
+ * @param choice present if the operator has to choose the state that is restored, or has done so
+ */
+public record BackupState(
+    Kind kind,
+    Optional<Offer> newest,
+    String store,
+    List<String> rejected,
+    Optional<Choice> choice) {
+  /** The store was not read yet, or does not answer. */
+  public static final BackupState UNKNOWN = new BackupState(Kind.UNKNOWN, Optional.empty());
+
+  /** The store is being read, and has not failed. */
+  public static final BackupState READING = new BackupState(Kind.READING, Optional.empty());
+
+  /** How a status says that its node waits for nothing but the reading of its own store. */
+  public static final String STILL_READ = "it is still being read";
+
+  /** The same for the store of another node, after its name. */
+  public static final String TO_FINISH_READING = " to finish reading its backup store";
+
+  /** The same for the owner of the store, after its name. */
+  public static final String TO_ANSWER = " to answer through the store";
+
+  /** How the state of backups says that changes are not stored yet, which is no failure. */
+  public static final String FIRST_BACKUP_AWAITED =
+      "waiting for the first backup of this cluster, which the changes follow";
+
+  /** No backup is configured. */
+  public static final BackupState NOT_CONFIGURED =
+      new BackupState(Kind.NOT_CONFIGURED, Optional.empty());
+
+  /** The store was reached and has no backup. */
+  public static final BackupState EMPTY = new BackupState(Kind.EMPTY, Optional.empty());
+
+  /** The operator wants a new and empty cluster, whatever is in the store. */
+  public static final BackupState DISREGARDED = new BackupState(Kind.DISREGARDED, Optional.empty());
+
+  /** Kinds of later versions are read as unknown. */
+  public BackupState {
+    kind = kind == null ? Kind.UNKNOWN : kind;
+    newest = newest == null ? Optional.empty() : newest;
+    store = store == null ? "" : store;
+    rejected = rejected == null ? List.of() : List.copyOf(rejected);
+    choice = choice == null ? Optional.empty() : choice;
+  }
+
+  /** For a store about which the operator is not asked. */
+  public BackupState(Kind kind, Optional<Offer> newest, String store, List<String> rejected) {
+    this(kind, newest, store, rejected, Optional.empty());
+  }
+
+  /** For a store of this node only, without rejected backups. */
+  public BackupState(Kind kind, Optional<Offer> newest) {
+    this(kind, newest, "", List.of());
+  }
+
+  /** The same for a store that other nodes use too. */
+  public BackupState in(String sharedStore) {
+    return new BackupState(kind, newest, sharedStore, rejected, choice);
+  }
+
+  /** The same with rejected backups. */
+  public BackupState rejecting(List<String> backups) {
+    return new BackupState(kind, newest, store, backups, choice);
+  }
+
+  /** The same with the operator's part in it. */
+  public BackupState with(Choice asked) {
+    return new BackupState(kind, newest, store, rejected, Optional.of(asked));
+  }
+
+  /** Whether the newest backup is restored only if the operator chooses it. */
+  public boolean awaitsChoice() {
+    return choice.filter(asked -> asked.required() && !asked.made()).isPresent();
+  }
+
+  /** Whether the operator has chosen what is offered as the newest backup. */
+  public boolean isChosen() {
+    return choice.filter(Choice::made).isPresent();
+  }
+
+  /**
+   * The operator's choice of the state that is restored.
+   *
+   * @param newest the state that would be restored otherwise
+   * @param why what speaks against that one, with the commands that choose; one line
+   * @param required whether the nodes wait for it; otherwise they try the newest state meanwhile
+   * @param made whether the operator has chosen
+   */
+  public record Choice(Offer newest, String why, boolean required, boolean made) {
+    /** The same after the operator has chosen. */
+    public Choice answered() {
+      return new Choice(newest, why, required, true);
+    }
+  }
+
+  /** What a node can know about its backups. */
+  public enum Kind {
+    UNKNOWN,
+    READING,
+    NOT_CONFIGURED,
+    EMPTY,
+    HOLDS,
+    DISREGARDED
+  }
+
+  /** The store was reached and has at least this backup. */
+  public static BackupState holds(Offer newest) {
+    return new BackupState(Kind.HOLDS, Optional.of(newest));
+  }
+
+  /** Whether there may be a backup that is not known yet. */
+  public boolean isUnknown() {
+    return kind == Kind.UNKNOWN || kind == Kind.READING;
+  }
+
+  /**
+   * A backup that can be restored.
+   *
+   * @param id its permanent name, in any store
+   * @param revision etcd's revision in it, 0 if it is not known
+   * @param clusterId its cluster, 0 if it is not known
+   * @param term a raft term that it includes, 0 if it is not known
+   * @param index a raft index of that term up to which it is complete, 0 if it is not known
+   * @param time when it was made, in milliseconds since 1970; 0 if it is not known
+   * @param verified whether it was read back and verified
+   * @param follows the cluster from whose backup its own was restored, 0 if none is known
+   */
+  public record Offer(
+      String id,
+      long revision,
+      long clusterId,
+      long term,
+      long index,
+      long time,
+      boolean verified,
+      long follows) {
+    /**
+     * Within one cluster the term decides, because revisions may repeat after a recovery. Then the
+     * revision: recorded changes may reach beyond the last index that they are known to include.
+     */
+    private static final Comparator<Offer> BY_POSITION =
+        Comparator.comparingLong(Offer::term)
+            .thenComparingLong(Offer::revision)
+            .thenComparingLong(Offer::index);
+
+    public Offer {
+      Objects.requireNonNull(id, "id");
+    }
+
+    /** A backup of a cluster that follows no known one. */
+    public Offer(
+        String id,
+        long revision,
+        long clusterId,
+        long term,
+        long index,
+        long time,
+        boolean verified) {
+      this(id, revision, clusterId, term, index, time, verified, 0);
+    }
+
+    /** A verified backup of unknown age. */
+    public Offer(String id, long revision, long clusterId, long term, long index) {
+      this(id, revision, clusterId, term, index, 0, true);
+    }
+
+    /**
+     * Whether a restore should use this backup and not the other one, in any store: the one that
+     * contains more; of two clusters the later one, which has replaced the earlier one. Their times
+     * decide that only if neither was restored from the other, because a clock may have been wrong.
+     */
+    public boolean isBetterThan(Offer other) {
+      boolean comparable = clusterId != 0 && clusterId == other.clusterId;
+      int further = Boolean.compare(succeeds(other), other.succeeds(this));
+      if (comparable) {
+        further =
+            term == 0 || other.term == 0
+                ? Long.compare(revision, other.revision)
+                : BY_POSITION.compare(this, other);
+      }
+      int later = further != 0 ? further : Long.compare(time, other.time);
+      return later > 0 || (later == 0 && id.compareTo(other.id) > 0);
+    }
+
+    private boolean succeeds(Offer other) {
+      return follows != 0 && follows == other.clusterId;
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.List;
+
+/**
+ * A proposal to found a cluster with exactly these founders. Two ballots are equal if all fields
+ * are.
+ *
+ * @param number grows with each proposal; a node never votes for a lower number than before
+ * @param token unique to the proposal; becomes etcd's initial cluster token
+ * @param founders the agreed members, sorted by peer URL
+ * @param backup the id of the backup that every founder restores before it starts; empty to start
+ *     without data. With the same store and id all founders get the same content
+ * @param instead the cluster that the backup replaces by order of the operator; 0 for none
+ * @param time when it was proposed, in milliseconds since 1970. Leases in a backup have expired by
+ *     this time, and all founders must agree which ones. 0 if no lease may expire
+ * @param terms all else that shapes the restored database
+ */
+public record Ballot(
+    long number,
+    String token,
+    List<Founder> founders,
+    String backup,
+    long instead,
+    long time,
+    RestoreTerms terms) {
+  /** The prefix of a backup that is in the store which a standby follows. */
+  public static final String FOLLOWED = "followed:";
+
+  /**
+   * One agreed member.
+   *
+   * @param name the etcd member name
+   * @param peerUrl the advertised peer URL
+   */
+  public record Founder(String name, String peerUrl) {}
+
+  /** Ballots of earlier versions have no backup, or no terms. */
+  public Ballot {
+    founders = List.copyOf(founders);
+    backup = backup == null ? "" : backup;
+    terms = terms == null ? RestoreTerms.NONE : terms;
+  }
+
+  /** A proposal whose terms are not decided. */
+  public Ballot(
+      long number, String token, List<Founder> founders, String backup, long instead, long time) {
+    this(number, token, founders, backup, instead, time, RestoreTerms.NONE);
+  }
+
+  /** A proposal that keeps all leases of the backup. */
+  public Ballot(long number, String token, List<Founder> founders, String backup, long instead) {
+    this(number, token, founders, backup, instead, 0);
+  }
+
+  /** A proposal to start with a backup after all data was lost. */
+  public Ballot(long number, String token, List<Founder> founders, String backup) {
+    this(number, token, founders, backup, 0);
+  }
+
+  /** A proposal to start without data. */
+  public Ballot(long number, String token, List<Founder> founders) {
+    this(number, token, founders, "");
+  }
+
+  /** The same proposal with its terms. */
+  public Ballot with(RestoreTerms decided) {
+    return new Ballot(number, token, founders, backup, instead, time, decided);
+  }
+
+  /**
+   * Whether another node's promise is for this ballot. An earlier version of e2d drops the terms,
+   * which matters only if they bind all founders.
+   */
+  public boolean isSame(Ballot other) {
+    return (terms.bindAll() || other.terms.bindAll())
+        ? equals(other)
+        : with(other.terms).equals(other);
+  }
+
+  /** The token as people may see it. */
+  public String name() {
+    return FoundingNames.withoutClusterToken(token);
+  }
+
+  /** Whether the founders start with a backup. */
+  public boolean restores() {
+    return !backup.isEmpty();
+  }
+
+  /**
+   * How many of these founders are also in the other ballot. They are compared by name, because
+   * votes belong to the name and not to the address.
+   */
+  public long overlap(Ballot other) {
+    return founders.stream().filter(f -> other.names(f.name())).count();
+  }
+
+  public boolean includes(String peerUrl) {
+    return founders.stream().anyMatch(f -> f.peerUrl().equals(peerUrl));
+  }
+
+  private boolean names(String name) {
+    return founders.stream().anyMatch(f -> f.name().equals(name));
+  }
+}

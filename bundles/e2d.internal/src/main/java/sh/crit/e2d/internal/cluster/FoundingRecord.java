@@ -1,0 +1,24 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A node's votes for founding a cluster. They are on disk before any other node receives them.
+ *
+ * @param votes all ballots that this node has voted for, oldest first; the last one is valid
+ * @param committed whether etcd was, or was about to be, started with the valid ballot
+ */
+public record FoundingRecord(List<Ballot> votes, boolean committed) {
+  /** A node that never voted. */
+  public static final FoundingRecord NONE = new FoundingRecord(List.of(), false);
+
+  public FoundingRecord {
+    votes = List.copyOf(votes);
+  }
+
+  /** The valid ballot. */
+  public Optional<Ballot> current() {
+    return votes.isEmpty() ? Optional.empty() : Optional.of(votes.get(votes.size() - 1));
+  }
+}

@@ -1,0 +1,43 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.List;
+
+/**
+ * Compares the URLs of members without their scheme. While a cluster changes to TLS, its member
+ * list and its nodes may differ in that.
+ */
+public final class MemberUrls {
+  private MemberUrls() {}
+
+  /** Whether one of the URLs has the address of another. */
+  public static boolean contain(List<String> urls, String wanted) {
+    for (String url : urls) {
+      if (isSame(url, wanted)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether one of the URLs has the host of another, on any port. */
+  public static boolean containHost(List<String> urls, String wanted) {
+    return urls.stream().map(MemberUrls::host).anyMatch(host(wanted)::equalsIgnoreCase);
+  }
+
+  private static String host(String url) {
+    return url.replaceAll("^\\w+://|(:\\d+)?/?$", "");
+  }
+
+  /** Whether two URLs have the same address. */
+  public static boolean isSame(String one, String other) {
+    int begin = address(one);
+    int length = one.length() - begin;
+    int address = address(other);
+    return other.length() - address == length && one.regionMatches(begin, other, address, length);
+  }
+
+  /** The position after the scheme. */
+  private static int address(String url) {
+    return Math.max(0, url.indexOf("://"));
+  }
+}

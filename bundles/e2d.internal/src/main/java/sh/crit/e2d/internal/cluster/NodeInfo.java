@@ -1,0 +1,313 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
+
+/**
+ * The state that a node sends to its peers by gossip.
+ *
+ * @param name the etcd member name
+ * @param instance random, new at each start of the appliance; distinguishes nodes of the same name
+ * @param peerUrl advertised etcd peer URL
+ * @param clientUrl advertised etcd client URL
+ * @param gossip advertised gossip address
+ * @param requiredClusterSize the size this node is configured with
+ * @param clusterToken the token this node is configured with
+ * @param status what it is doing
+ * @param reason why, one line
+ * @param etcdRunning whether its etcd process is alive
+ * @param data what its data directory holds
+ * @param founding its votes for founding a cluster
+ * @param recovery its vote for the recovery of a cluster that has lost its majority
+ * @param recoveries the recoveries that its data includes
+ * @param stance the state that its operator has set; empty if its version does not send it
+ * @param rewind an order to restore the running cluster from a backup
+ * @param letGoBy the cluster that has removed it, while it has no new data. Until then it neither
+ *     founds nor restores another cluster. 0 for none, and if its version does not send it
+ * @param backup the backups that it can read; empty while its etcd is running, and if its version
+ *     does not send it. Nodes that send it also support {@link Ballot#time}
+ * @param vitals what it has measured; empty if its version does not send that
+ * @param machine what it knows of machines; empty if its version does not send that
+ * @param owner what it knows of the store's owner; empty if its version does not send that
+ */
+public record NodeInfo(
+    String name,
+    String instance,
+    String peerUrl,
+    String clientUrl,
+    HostPort gossip,
+    int requiredClusterSize,
+    String clusterToken,
+    NodeStatus status,
+    String reason,
+    boolean etcdRunning,
+    DataDescriptor data,
+    FoundingRecord founding,
+    Optional<RecoveryBallot> recovery,
+    List<RecoveryRecord> recoveries,
+    Optional<Stance> stance,
+    Optional<Rewind> rewind,
+    long letGoBy,
+    Optional<BackupState> backup,
+    Optional<Vitals> vitals,
+    Optional<MachineInfo> machine,
+    Optional<OwnerInfo> owner) {
+  /** Messages of earlier versions do not have all fields. */
+  public NodeInfo {
+    reason = reason == null ? null : FoundingNames.withoutClusterToken(reason);
+    recovery = recovery == null ? Optional.empty() : recovery;
+    recoveries = recoveries == null ? List.of() : List.copyOf(recoveries);
+    stance = stance == null ? Optional.empty() : stance;
+    rewind = rewind == null ? Optional.empty() : rewind;
+    backup = backup == null ? Optional.empty() : backup;
+    vitals = vitals == null ? Optional.empty() : vitals;
+    machine = machine == null ? Optional.empty() : machine;
+    owner = owner == null ? Optional.empty() : owner;
+  }
+
+  /** A node that says nothing of the store's owner. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy,
+      Optional<BackupState> backup,
+      Optional<Vitals> vitals,
+      Optional<MachineInfo> machine) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        backup,
+        vitals,
+        machine,
+        Optional.empty());
+  }
+
+  /** A node that says nothing of machines. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy,
+      Optional<BackupState> backup,
+      Optional<Vitals> vitals) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        backup,
+        vitals,
+        Optional.empty());
+  }
+
+  /** A node without vitals. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy,
+      Optional<BackupState> backup) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        backup,
+        Optional.empty());
+  }
+
+  /** A node without information about backups. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind,
+      long letGoBy) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        letGoBy,
+        Optional.empty());
+  }
+
+  /** A node that no cluster has removed. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery,
+      List<RecoveryRecord> recoveries,
+      Optional<Stance> stance,
+      Optional<Rewind> rewind) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        recoveries,
+        stance,
+        rewind,
+        0);
+  }
+
+  /** A node without recoveries and without orders. */
+  public NodeInfo(
+      String name,
+      String instance,
+      String peerUrl,
+      String clientUrl,
+      HostPort gossip,
+      int requiredClusterSize,
+      String clusterToken,
+      NodeStatus status,
+      String reason,
+      boolean etcdRunning,
+      DataDescriptor data,
+      FoundingRecord founding,
+      Optional<RecoveryBallot> recovery) {
+    this(
+        name,
+        instance,
+        peerUrl,
+        clientUrl,
+        gossip,
+        requiredClusterSize,
+        clusterToken,
+        status,
+        reason,
+        etcdRunning,
+        data,
+        founding,
+        recovery,
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,9 @@
+package sh.crit.e2d.internal.cluster;
+
+/**
+ * The last message of a peer and its time.
+ *
+ * @param info the peer's state
+ * @param heardNanos when it was received, on the appliance's monotonic clock
+ */
+public record PeerSighting(NodeInfo info, long heardNanos) {}

@@ -1,0 +1,163 @@
+package sh.crit.e2d.internal.cluster;
+
+import java.util.List;
+
+/**
+ * What a node has measured about its machine and its etcd in the last seconds. These are figures,
+ * not judgements. They are rounded, so that those of a healthy node rarely change.
+ *
+ * @param links one for each other node that was probed
+ */
+public record Vitals(
+    Timers timers,
+    Disk disk,
+    Processor processor,
+    Ram ram,
+    Progress progress,
+    Crashes crashes,
+    List<Link> links,
+    Comparison comparison) {
+  /** A figure that could not be measured. It never counts as sick. */
+  public static final int UNKNOWN = -1;
+
+  /** The vitals of a node that has measured nothing. */
+  public static final Vitals NONE =
+      new Vitals(
+          Timers.DEFAULT,
+          Disk.NONE,
+          Processor.NONE,
+          Ram.NONE,
+          Progress.NONE,
+          Crashes.NONE,
+          List.of(),
+          Comparison.NONE);
+
+  public Vitals {
+    links = List.copyOf(links);
+  }
+
+  /** The heartbeat interval and the election timeout of the node's etcd. */
+  public record Timers(long heartbeatMillis, long electionMillis) {
+    public static final Timers DEFAULT = new Timers(100, 1000);
+  }
+
+  /**
+   * The disk of the data directory.
+   *
+   * @param syncMillis the median time to write and sync a small block, over about five seconds
+   * @param stalledMillis for how long a write has been waiting; 0 if less than a second
+   * @param failure why writes fail, such as "No space left on device"; empty if they succeed
+   */
+  public record Disk(long syncMillis, long stalledMillis, String failure) {
+    public static final Disk NONE = new Disk(UNKNOWN, 0, "");
+  }
+
+  /**
+   * The processor time of etcd, over about five seconds.
+   *
+   * @param waitPercent the share of the time in which etcd was waiting for a processor
+   * @param slowdown the time that it ran or waited, divided by the time that it ran
+   * @param throttled whether the limit of its control group caused most of the waiting
+   */
+  public record Processor(long waitPercent, long slowdown, boolean throttled) {
+    public static final Processor NONE = new Processor(UNKNOWN, UNKNOWN, false);
+  }
+
+  /**
+   * The memory of etcd's control group, or of the machine if that has less left.
+   *
+   * @param usedPercent the share of the limit that the kernel cannot reclaim
+   * @param databaseBytes the size of etcd's database file
+   */
+  public record Ram(long limitBytes, long usedPercent, long databaseBytes) {
+    public static final Ram NONE = new Ram(UNKNOWN, UNKNOWN, UNKNOWN);
+  }
+
+  /**
+   * Whether a running etcd answers and keeps up. Time in which the node did not measure, for
+   * example because the whole machine was suspended, does not count.
+   *
+   * @param pid the process that was measured; 0 if none runs
+   * @param silentMillis for how long it has not answered a request for its status, or has applied
+   *     none of the entries that wait in its log
+   * @param idleMillis for how much of that time, without a break until now, it has neither used nor
+   *     waited for a processor or a disk, apart from what its log and its connections need
+   * @param served whether this process has begun to serve clients
+   * @param answersPeers whether its peer port answers requests, as that of an etcd that waits for a
+   *     quorum does
+   * @param behindMillis for how long it has not reached a revision that another member had
+   * @param behindRevisions how many revisions it lacks
+   * @param reachedFileLimit its limit of open files, if it has no room for more clients; else 0
+   */
+  public record Progress(
+      long pid,
+      long silentMillis,
+      long idleMillis,
+      boolean served,
+      boolean answersPeers,
+      long behindMillis,
+      long behindRevisions,
+      long reachedFileLimit) {
+    public static final Progress NONE =
+        new Progress(0, UNKNOWN, UNKNOWN, false, false, UNKNOWN, UNKNOWN);
+
+    /** An etcd that has room for more open files. */
+    public Progress(
+        long pid,
+        long silentMillis,
+        long idleMillis,
+        boolean served,
+        boolean answersPeers,
+        long behindMillis,
+        long behindRevisions) {
+      this(pid, silentMillis, idleMillis, served, answersPeers, behindMillis, behindRevisions, 0);
+    }
+  }
+
+  /**
+   * The exits of etcd that nobody asked for, since it last ran well for a while.
+   *
+   * @param forMemory whether the kernel killed the last one for lack of memory
+   * @param cause any other cause of the last one, as a clause such as "its disk is full"
+   */
+  public record Crashes(int count, boolean forMemory, String cause) {
+    public static final Crashes NONE = new Crashes(0, false, "");
+  }
+
+  /**
+   * The way from this node to another.
+   *
+   * @param peerUrl names the other node
+   * @param unreachable those of its ports to which several connections in a row have failed
+   * @param roundTripMillis the shortest of the last round trips
+   * @param clockAheadMillis by how much the other's clock is at least ahead, or behind if this is
+   *     negative; 0 if that is not known
+   */
+  public record Link(
+      String peerUrl, List<Port> unreachable, long roundTripMillis, long clockAheadMillis) {
+    public Link {
+      unreachable = List.copyOf(unreachable);
+    }
+  }
+
+  /** The ports at which nodes reach each other. */
+  public enum Port {
+    PEER,
+    CLIENT,
+    GOSSIP
+  }
+
+  /**
+   * This node's last complete comparison of the members' data. A difference is reported only after
+   * the etcds themselves have confirmed it.
+   *
+   * @param versions the IDs of the members that took part, grouped by equal data
+   */
+  public record Comparison(long clusterId, long revision, List<List<Long>> versions) {
+    public static final Comparison NONE = new Comparison(0, 0, List.of());
+
+    public Comparison {
+      versions = versions.stream().map(List::copyOf).toList();
+    }
+  }
+}

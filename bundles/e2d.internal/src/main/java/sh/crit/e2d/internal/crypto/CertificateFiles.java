@@ -1,0 +1,67 @@
+package sh.crit.e2d.internal.crypto;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * The files of a cluster's own certificate authority and of the pairs that it signs.
+ *
+ * <p><b>Lifecycle.</b> Stateless; also found by {@link java.util.ServiceLoader}, because it works
+ * without an appliance. <b>Threading.</b> Any thread; of two concurrent calls for one directory one
+ * fails. <b>Errors.</b> {@link E2dException} with BAD_USAGE for invalid hosts, BAD_CONFIGURATION
+ * for files that do not belong together, STORAGE_UNUSABLE for files that cannot be read or written;
+ * the message names the file and never the content of a key. <b>Cancellation.</b> Local work only.
+ */
+public interface CertificateFiles {
+  /**
+   * Creates the missing ones of {@code ca}, {@code server}, {@code peer} and {@code client}, each a
+   * {@code .crt} and a {@code .key} in PEM; only the owner can read keys. Existing files are never
+   * changed; an existing authority signs the new certificates. Nothing is written before all
+   * existing files were read and checked.
+   */
+  Report init(Request request) throws E2dException;
+
+  /**
+   * A request for certificates.
+   *
+   * @param directory the directory of the files; created if it is missing
+   * @param keys the type of new keys
+   * @param hosts names and IP addresses of the server and the peer; not empty
+   * @param caLife how long a new authority is valid
+   * @param life how long new certificates are valid, but never longer than their authority
+   */
+  record Request(Path directory, KeyType keys, Set<String> hosts, Duration caLife, Duration life) {
+    public Request {
+      hosts = Set.copyOf(hosts);
+      if (hosts.isEmpty() || life.isNegative() || life.isZero() || caLife.compareTo(life) < 0) {
+        throw new IllegalArgumentException("hosts " + hosts + ", " + caLife + ", " + life);
+      }
+    }
+  }
+
+  /** The types of keys, in sizes that are considered safe for years. */
+  enum KeyType {
+    /** On the curve P-256. */
+    ECDSA,
+    /** Of 3072 bits. */
+    RSA
+  }
+
+  /**
+   * The result of a request.
+   *
+   * @param written the new files, in the order in which they were written
+   * @param kept the files that existed already
+   * @param warnings problems of the files that were kept, one line each
+   */
+  record Report(List<Path> written, List<Path> kept, List<String> warnings) {
+    public Report {
+      written = List.copyOf(written);
+      kept = List.copyOf(kept);
+      warnings = List.copyOf(warnings);
+    }
+  }
+}

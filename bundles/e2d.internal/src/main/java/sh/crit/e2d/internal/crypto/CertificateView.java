@@ -1,0 +1,30 @@
+package sh.crit.e2d.internal.crypto;
+
+/**
+ * A certificate that the node uses.
+ *
+ * @param use {@code ca}, {@code server}, {@code peer}, or {@code client NAME} for one that the node
+ *     keeps renewed for a client
+ * @param file its file
+ * @param subject its subject, empty if it cannot be read
+ * @param notAfter when it expires, ISO-8601 in UTC, empty if it cannot be read
+ * @param renewal when this node will renew it, ISO-8601 in UTC; empty if the node does not renew it
+ * @param problem a problem that somebody must solve, in one line; empty if there is none
+ * @param usable whether it can be used now, even if there is a problem
+ */
+public record CertificateView(
+    String use,
+    String file,
+    String subject,
+    String notAfter,
+    String renewal,
+    String problem,
+    boolean usable) {
+  /** How the use of a client's certificate begins. */
+  public static final String CLIENT = "client ";
+
+  /** Whether the node can serve without it. */
+  public boolean isForClient() {
+    return use.startsWith(CLIENT);
+  }
+}

@@ -1,0 +1,173 @@
+package sh.crit.e2d.internal.etcd.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
+import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
+
+/**
+ * Reads the changes of an etcd, revision by revision, and applies them to another one.
+ *
+ * <p><b>Lifecycle, errors, cancellation</b> as {@link EtcdCluster}. <b>Threading.</b> Any thread; a
+ * feed or a replay is used by one thread at a time; only {@code close} may be called by any.
+ */
+public interface EtcdChanges {
+  /**
+   * Opens a feed of all changes of all keys from a revision on, which may lie in the future.
+   *
+   * @param from the first revision to return
+   * @param deadline for the member's confirmation
+   * @throws E2dException COMPACTED if that revision no longer exists; also thrown by the feed
+   */
+  Feed watch(String endpoint, long from, Duration deadline) throws E2dException;
+
+  /**
+   * The time to live that a lease was granted with, in seconds; empty if there is no such lease.
+   */
+  OptionalLong grantedTtl(String endpoint, long lease, Duration deadline) throws E2dException;
+
+  /**
+   * Returns the leases that have not run out. It asks for each of them.
+   *
+   * @param most how many are wanted at most
+   * @param deadline for each call
+   * @return empty if there are more, or if the provider cannot list them
+   */
+  default Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
+      throws E2dException {
+    return Optional.empty();
+  }
+
+  /** Returns the fingerprint of a lease's keys, as {@link KnownLeases.Lease} has it. */
+  default long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
+    return KnownLeases.ANY_KEYS;
+  }
+
+  /** Like {@link #leaseKeys}, and passes on the keys in any order. They may not fit the heap. */
+  default long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
+      throws E2dException {
+    return leaseKeys(endpoint, lease, deadline);
+  }
+
+  /**
+   * A lease of a running etcd.
+   *
+   * @param ttlSeconds what it was granted for
+   * @param deadline by when it runs out unless it is renewed, by this machine's clock
+   */
+  record LiveLease(long id, long ttlSeconds, Instant deadline) {}
+
+  /**
+   * Starts to apply changes to an etcd that nobody else writes to. Its leases are kept alive until
+   * the replay is closed.
+   *
+   * @param deadline for each call that follows
+   */
+  Replay replay(String endpoint, Duration deadline) throws E2dException;
+
+  /** A stream of changes, which must be closed. It buffers only a few megabytes. */
+  interface Feed extends AutoCloseable {
+    /**
+     * The next revision with all its changes, in the order in which they were made.
+     *
+     * @param wait how long to wait for it
+     * @return empty if there was none in that time
+     * @throws E2dException if the feed has failed; all further calls fail too
+     */
+    Optional<Revision> next(Duration wait) throws E2dException;
+
+    @Override
+    void close();
+  }
+
+  /** Applies changes; must be closed. */
+  interface Replay extends AutoCloseable {
+    /** Makes it keep all leases and old revisions, whatever room they take. Call it first. */
+    default void keepEverything() {}
+
+    /**
+     * Grants a lease, unless one with this id exists.
+     *
+     * @param ttlSeconds at least 1
+     */
+    void grant(long lease, long ttlSeconds) throws E2dException;
+
+    /**
+     * The same, but an existing lease gets this time to live. A client may have revoked it, and
+     * granted another one with the same ID.
+     */
+    default void regrant(long lease, long ttlSeconds) throws E2dException {
+      grant(lease, ttlSeconds);
+    }
+
+    /**
+     * Applies all changes of a revision in one transaction.
+     *
+     * @return the new revision
+     * @throws E2dException PRECONDITION_FAILED if they do not fit the current state: a key to put
+     *     has a different history, or a key to delete is missing. If only the number of keys in a
+     *     deleted range shows that, they were applied
+     */
+    long apply(Revision revision) throws E2dException;
+
+    /**
+     * Whether a lease has run out although it was kept alive, because etcd or this process stood
+     * still. The changes are not to blame for a failure then.
+     */
+    default boolean hasLostLease() throws E2dException {
+      return false;
+    }
+
+    @Override
+    void close();
+  }
+
+  /**
+   * All changes of one revision.
+   *
+   * @param number the revision
+   * @param observed when this machine received it, by its own clock
+   * @param changes in order, at least one. A key may be deleted, put, and deleted again. They may
+   *     not fit the heap ({@link SpooledChanges}), so iterate over them and do not copy them
+   */
+  record Revision(long number, Instant observed, List<Change> changes) {
+    public Revision {
+      Objects.requireNonNull(observed, "observed");
+      changes = changes instanceof SpooledChanges ? changes : List.copyOf(changes);
+    }
+  }
+
+  /** A change of one key. */
+  sealed interface Change {
+    /** The key. */
+    Bytes key();
+  }
+
+  /**
+   * A key got a value.
+   *
+   * @param lease the lease of the key, 0 for none
+   * @param created the revision at which the key was created
+   * @param version the number of puts since its creation, from 1
+   */
+  record Put(Bytes key, Bytes value, long lease, long created, long version) implements Change {
+    public Put {
+      Objects.requireNonNull(key, "key");
+      Objects.requireNonNull(value, "value");
+    }
+  }
+
+  /** A key was deleted. */
+  record Delete(Bytes key) implements Change {
+    public Delete {
+      Objects.requireNonNull(key, "key");
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package sh.crit.e2d.internal.etcd.client;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
+
+/**
+ * A client for the membership of etcd clusters.
+ *
+ * <p><b>Lifecycle.</b> Connections are made when first needed and shared. <b>Threading.</b> Any
+ * thread, concurrently; calls block. <b>Errors.</b> {@link E2dException}: UNREACHABLE (no answer; a
+ * change may have been made nevertheless), NO_QUORUM, REFUSED_FOR_NOW (etcd refuses at the moment:
+ * unhealthy cluster, learner not ready, too many learners), NOT_FOUND (no such member), FAILED.
+ * <b>Cancellation.</b> Every call ends by its deadline; interrupting the thread ends it sooner.
+ */
+public interface EtcdCluster {
+  /**
+   * Proves the quorum with a linearizable read and reads the membership. Of the client URLs that a
+   * member advertises, the reading has only the one that best reaches that member.
+   *
+   * @param endpoints client URLs to try, in this order; not empty
+   * @param deadline for the whole call
+   */
+  ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException;
+
+  /** The status of one member, without quorum. */
+  MemberStatus status(String endpoint, Duration deadline) throws E2dException;
+
+  /**
+   * Whether a member takes part in its cluster although it gives no status: its peer port answers
+   * for that cluster. An etcd that accepts clients and does not answer them hangs, and does not
+   * count.
+   *
+   * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
+   *     about etcd
+   */
+  default boolean answersPeers(Member member, long clusterId, boolean proxied) {
+    return false;
+  }
+
+  /**
+   * The members as one member knows them, without quorum; the latest changes may be missing. A new
+   * member gets its id from such a list.
+   */
+  List<Member> known(String endpoint, Duration deadline) throws E2dException;
+
+  /** Adds a learner and returns it as the cluster lists it. */
+  Member addLearner(List<String> endpoints, String peerUrl, Duration deadline) throws E2dException;
+
+  /** Changes the peer URL of a member; see {@link Lineage#forgetsLearners}. */
+  void readdress(List<String> endpoints, long memberId, String peerUrl, Duration deadline)
+      throws E2dException;
+
+  /** Makes a learner a voter; REFUSED_FOR_NOW until it has caught up. */
+  void promote(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
+
+  /**
+   * Makes another voter the leader, and returns when it is. The request goes to the endpoint that
+   * is the leader.
+   */
+  void moveLeader(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
+
+  /**
+   * The same for a leader whose database may stand still, so that it tells no status. It hands over
+   * all the same, unless it has to look up a user first.
+   */
+  default void handOver(String leader, long memberId, Duration deadline) throws E2dException {
+    moveLeader(List.of(leader), memberId, deadline);
+  }
+
+  /**
+   * Releases the free space in a member's database; the member does not answer meanwhile, and goes
+   * on after the deadline. REFUSED_FOR_NOW while a snapshot of it is read here: the member would
+   * not answer until its end. A learner refuses this. A leader lets leases run out meanwhile, so
+   * the appliance prefers a {@link Defragmenter}.
+   */
+  void defragment(String endpoint, Duration deadline) throws E2dException;
+
+  /** Whether this node is reading a snapshot of that member. */
+  default boolean isSendingSnapshot(String endpoint) {
+    return false;
+  }
+
+  /**
+   * The short leases by their IDs, each with the time that it was granted for.
+   *
+   * @param longest longer ones are left out
+   * @param deadline for each of the calls, of which there is one for each lease
+   */
+  default Map<Long, Duration> leases(String endpoint, Duration longest, Duration deadline)
+      throws E2dException {
+    return Map.of();
+  }
+
+  /** Passes on the keys that are attached to a lease. */
+  default void leasedKeys(String endpoint, long lease, Consumer<byte[]> keys, Duration deadline)
+      throws E2dException {}
+
+  /** Gives a lease its full time again, and returns whether it still exists. */
+  default boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException {
+    return false;
+  }
+
+  /**
+   * Lifts the alarm with which a cluster refuses writes since a member's database has reached its
+   * quota. That member raises it again if the database is still too large.
+   */
+  void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException;
+
+  /** etcd's own hash of a voter's keys. The member reads its whole database for it. */
+  default KeysHash keysHash(String endpoint, Duration deadline) throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "etcd.hash", endpoint, "this client does not support hashes");
+  }
+
+  /** Members have the same keys if these are equal, and nobody has written in between. */
+  record KeysHash(long revision, long compactedRevision, long hash) {}
+
+  /** Disarms the alarms CORRUPT, except for those that are fences of a standby. */
+  default void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException {}
+
+  /** Removes a member; NOT_FOUND if it was removed already. */
+  void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
+
+  /**
+   * Writes another entry without effect to the log, so that earlier entries count as committed
+   * after a power failure too. {@link #remove} does this itself; after a removal by somebody else a
+   * single voter may lack it.
+   */
+  void settle(String endpoint, Duration deadline) throws E2dException;
+
+  /**
+   * Makes all members convert their data for the minor version before that of the cluster, so that
+   * members of that version can take part. Meanwhile no node can join. Repeating this changes
+   * nothing.
+   *
+   * @param version that minor version, for example {@code 3.6}; empty to end this state
+   */
+  void downgrade(List<String> endpoints, String version, Duration deadline) throws E2dException;
+
+  /**
+   * The status of a member.
+   *
+   * @param clusterId etcd's cluster id
+   * @param memberId its own id
+   * @param leaderId the leader that it knows, 0 for none
+   * @param term its raft term
+   * @param index its raft index
+   * @param revision its store's revision
+   * @param dbSize bytes of its database file
+   * @param learner whether it has no vote
+   * @param version its etcd version
+   * @param problems the problems that it reports, in etcd's words: alarms of the cluster, no leader
+   * @param storage the minor version that can read its data, for example {@code 3.6}; empty if it
+   *     does not say, as before 3.6
+   * @param downgrade the minor version for which {@link #downgrade} is in effect; empty for none,
+   *     and if it does not say
+   * @param dbInUse bytes of its database that defragmentation would leave
+   * @param dbQuota the size of its database at which etcd accepts no more writes; 0 for none
+   * @param applied the index of the last entry that it has applied
+   */
+  record MemberStatus(
+      long clusterId,
+      long memberId,
+      long leaderId,
+      long term,
+      long index,
+      long revision,
+      long dbSize,
+      boolean learner,
+      String version,
+      List<String> problems,
+      String storage,
+      String downgrade,
+      long dbInUse,
+      long dbQuota,
+      long applied) {
+    public MemberStatus {
+      problems = List.copyOf(problems);
+    }
+
+    /** Whether it reports an alarm CORRUPT that is no fence of a standby. */
+    public boolean reportsCorruption() {
+      return problems.stream()
+          .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());
+    }
+
+    /** A member that has applied its whole log. */
+    public MemberStatus(
+        long clusterId,
+        long memberId,
+        long leaderId,
+        long term,
+        long index,
+        long revision,
+        long dbSize,
+        boolean learner,
+        String version,
+        List<String> problems,
+        String storage,
+        String downgrade,
+        long dbInUse,
+        long dbQuota) {
+      this(
+          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version, problems,
+          storage, downgrade, dbInUse, dbQuota, index);
+    }
+
+    /** A member that says nothing of its data, whose database has no free space and no quota. */
+    public MemberStatus(
+        long clusterId,
+        long memberId,
+        long leaderId,
+        long term,
+        long index,
+        long revision,
+        long dbSize,
+        boolean learner,
+        String version,
+        List<String> problems) {
+      this(
+          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version, problems,
+          "", "", dbSize, 0);
+    }
+
+    /** A member that reports no problems. */
+    public MemberStatus(
+        long clusterId,
+        long memberId,
+        long leaderId,
+        long term,
+        long index,
+        long revision,
+        long dbSize,
+        boolean learner,
+        String version) {
+      this(
+          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version,
+          List.of());
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package sh.crit.e2d.internal.etcd.client;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * Tells what etcd's users and roles allow.
+ *
+ * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link EtcdCluster}. Each call needs a
+ * quorum.
+ */
+public interface EtcdUsers {
+  /**
+   * Whether etcd lets the owner of a certificate read all keys. That is so while authentication is
+   * disabled, and if its common name is a user with the role root, or with a role that has one
+   * permission to read everything. It is never so for a certificate that etcd's flags keep out.
+   *
+   * @param client a certificate of the cluster's authority, which the caller has verified
+   */
+  boolean readsAllKeys(String endpoint, X509Certificate client, Duration deadline)
+      throws E2dException;
+}

@@ -1,0 +1,2 @@
+/** Requests to etcd's members. */
+package sh.crit.e2d.internal.etcd.client;

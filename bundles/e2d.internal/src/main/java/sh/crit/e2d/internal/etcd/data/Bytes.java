@@ -1,0 +1,63 @@
+package sh.crit.e2d.internal.etcd.data;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+
+/** Immutable bytes that are compared by content, for keys and values of etcd. */
+public final class Bytes {
+  private final byte[] content;
+
+  private Bytes(byte[] content) {
+    this.content = content;
+  }
+
+  /** A copy of these. */
+  public static Bytes of(byte[] bytes) {
+    return new Bytes(bytes.clone());
+  }
+
+  /** A copy of a part of these. */
+  public static Bytes of(byte[] bytes, int offset, int length) {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    return new Bytes(Arrays.copyOfRange(bytes, offset, offset + length));
+  }
+
+  /** A text in UTF-8. */
+  public static Bytes of(String text) {
+    return new Bytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The number of bytes. */
+  public int size() {
+    return content.length;
+  }
+
+  /** A copy. */
+  public byte[] toArray() {
+    return content.clone();
+  }
+
+  /** Writes the bytes without their length. */
+  public void writeTo(OutputStream out) throws IOException {
+    out.write(content, 0, content.length);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Bytes bytes && Arrays.equals(content, bytes.content);
+  }
+
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(content);
+  }
+
+  /** Only the length, because a value may be a secret. */
+  @Override
+  public String toString() {
+    return content.length + " bytes";
+  }
+}

@@ -1,0 +1,85 @@
+package sh.crit.e2d.internal.etcd.data;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
+
+/**
+ * Reads keys and their history from a database file. The service reads the file of this node's
+ * etcd, which may be running. It takes no lock and asks etcd nothing, so it needs neither a quorum
+ * nor a login. The file is up to 100 ms behind what etcd serves.
+ *
+ * <p>The file has every record after the last compaction. Of the time before, it has at least the
+ * last record of each key that existed then. A compaction may remove records during a reading; who
+ * cannot bear that looks at {@link #extent} afterwards.
+ *
+ * <p><b>Lifecycle.</b> Nothing stays open, not even while a visitor is called.
+ *
+ * <p><b>Threading.</b> Any thread may call. Visitors run on that thread, and may take their time.
+ *
+ * <p><b>Errors.</b> NOT_FOUND if there is no database yet, and STORAGE_UNUSABLE if it cannot be
+ * read or is damaged. What a visitor throws is passed on.
+ *
+ * <p><b>Cancellation.</b> An interrupt ends a call with CANCELLED.
+ */
+public interface DatabaseRecords {
+  /** Returns a reader of another file, such as an unpacked backup. */
+  DatabaseRecords of(Path database);
+
+  /** Returns what the reader of an answer must know about its source, such as its age. */
+  default List<String> notes() {
+    return List.of();
+  }
+
+  /** Returns which revisions the file has. This reads only a few pages. */
+  Extent extent() throws E2dException;
+
+  /** Returns the IDs of the members that the file lists; none if they are not known. */
+  default Set<Long> members() throws E2dException {
+    return Set.of();
+  }
+
+  /** Visits the records of these revisions, both included, in the order of their writing. */
+  void oldestFirst(long first, long last, Visitor visitor) throws E2dException;
+
+  /** Visits the same records as {@link #oldestFirst}, in the opposite order. */
+  void newestFirst(long first, long last, Visitor visitor) throws E2dException;
+
+  /**
+   * Returns the value of a record that was visited before.
+   *
+   * @throws E2dException COMPACTED if the record is gone
+   */
+  Bytes value(Position position) throws E2dException;
+
+  /** Passes on the ID of each lease that has not ended. */
+  void leases(LongConsumer visitor) throws E2dException;
+
+  /**
+   * The revisions of a file.
+   *
+   * @param revision the last one
+   * @param compacted that of the last compaction that has begun; 0 for none
+   * @param settled whether that compaction has removed all its records
+   */
+  record Extent(long revision, long compacted, boolean settled) {}
+
+  /** Takes records one by one. */
+  interface Visitor {
+    /**
+     * Handles a record, and returns whether it wants the next.
+     *
+     * @param value valid only during this call
+     */
+    boolean take(KeyRecord record, Value value) throws E2dException;
+  }
+
+  /** A value that is not copied unless it is asked for. */
+  interface Value {
+    /** Returns the value, which is empty for a deletion. */
+    Bytes read() throws E2dException;
+  }
+}

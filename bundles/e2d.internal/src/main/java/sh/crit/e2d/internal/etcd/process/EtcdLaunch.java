@@ -1,0 +1,56 @@
+package sh.crit.e2d.internal.etcd.process;
+
+import java.util.List;
+import sh.crit.e2d.internal.cluster.Ballot;
+
+/**
+ * How to start the local etcd.
+ *
+ * @param name the member name
+ * @param mode the kind of start
+ * @param initialCluster the members of the initial cluster (name and peer URL), this one included;
+ *     ignored by etcd if it has data
+ * @param token the initial cluster token; ignored by etcd if it has data
+ * @param readOnly whether only this appliance may write. etcd then listens on a port that nobody
+ *     else can use, and the appliance passes the reads of clients on
+ * @param clusterVersion for a join, the version of the oldest member; empty if it is unknown
+ */
+public record EtcdLaunch(
+    String name,
+    Mode mode,
+    List<Ballot.Founder> initialCluster,
+    String token,
+    boolean readOnly,
+    String clusterVersion) {
+  /** The kinds of start. */
+  public enum Mode {
+    /** Begin a new cluster; the data directory must be absent. */
+    FOUND,
+    /** Join a running cluster that already lists this member; the data directory must be absent. */
+    JOIN,
+    /** Continue with the existing data. */
+    RESTART,
+    /** Continue with the existing data as the only member; all others are removed. */
+    RECOVER;
+
+    /** Whether it needs an existing data directory. */
+    public boolean continues() {
+      return this == RESTART || this == RECOVER;
+    }
+  }
+
+  public EtcdLaunch {
+    initialCluster = List.copyOf(initialCluster);
+  }
+
+  /** A start that knows no version of a cluster. */
+  public EtcdLaunch(
+      String name, Mode mode, List<Ballot.Founder> initialCluster, String token, boolean readOnly) {
+    this(name, mode, initialCluster, token, readOnly, "");
+  }
+
+  /** A start of an etcd that takes writes. */
+  public EtcdLaunch(String name, Mode mode, List<Ballot.Founder> initialCluster, String token) {
+    this(name, mode, initialCluster, token, false);
+  }
+}

@@ -1,0 +1,123 @@
+package sh.crit.e2d.internal.etcd.process;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+
+/**
+ * The local etcd, a child process that outlives the appliance.
+ *
+ * <p><b>Lifecycle.</b> When the service is registered, it has already adopted the process that an
+ * earlier appliance left running for this data directory, if there is one; it checks process id,
+ * start time and command. When the service is unregistered, the process keeps running; only {@link
+ * #stop} ends it.
+ *
+ * <p><b>Threading.</b> Methods may be called from any thread and are synchronized. Listeners are
+ * called on the provider's own thread and must return at once.
+ *
+ * <p><b>Errors.</b> Problems that the user can solve (missing binary, address in use, unwritable
+ * directory) cause an {@link E2dException} with that code. An exit of etcd is shown by {@link
+ * #state}, never by an exception.
+ *
+ * <p><b>Cancellation.</b> {@link #start} returns as soon as the process is executed; {@link #stop}
+ * ends by its timeout.
+ */
+public interface EtcdProcess {
+  /**
+   * Executes etcd. Fails without starting anything if it is running.
+   *
+   * @throws E2dException PRECONDITION_FAILED if one is running, the data directory does not fit the
+   *     mode, or the only available version must not follow the last one; ETCD_MISSING,
+   *     STORAGE_UNUSABLE, ADDRESS_IN_USE
+   */
+  void start(EtcdLaunch launch) throws E2dException;
+
+  /**
+   * Ends the process, by force after the timeout. Returns when it has ended; does nothing if none
+   * is running.
+   *
+   * @param timeout how long to wait before the process is killed
+   * @throws E2dException FAILED if it could not be ended
+   */
+  void stop(Duration timeout) throws E2dException;
+
+  /**
+   * Ends a process that hangs. It is asked for its stack dump first, which is kept in a file.
+   *
+   * @throws E2dException FAILED if it could not be ended
+   */
+  default void abort() throws E2dException {
+    stop(Duration.ZERO);
+  }
+
+  /**
+   * Lets the process stand still for a time, and returns when it runs again. It continues also if
+   * the appliance ends meanwhile.
+   *
+   * @throws E2dException FAILED if that is not possible
+   */
+  default void suspend(Duration time) throws E2dException {
+    throw new E2dException(ErrorCode.FAILED, "etcd.suspend", "etcd", "etcd cannot be suspended");
+  }
+
+  /** The current state; never blocks. */
+  EtcdProcessState state();
+
+  /** Whether etcd runs, and was started {@link EtcdLaunch#readOnly}. */
+  default boolean isReadOnly() {
+    return false;
+  }
+
+  /**
+   * Sets the condition under which the clients of a {@link #isReadOnly read-only} etcd get data.
+   * They get none before the first call. If it does not hold now, their connections end.
+   *
+   * @param admitted asked after etcd has sent data and before a client gets it, by any thread
+   */
+  default void admitClients(BooleanSupplier admitted) {}
+
+  /**
+   * The version of the running etcd, for example {@code 3.5.30}; if none is running, of the one
+   * that {@link #start} would execute.
+   *
+   * @throws E2dException ETCD_MISSING if there is none or it cannot be executed
+   */
+  String version() throws E2dException;
+
+  /**
+   * Allows the next appliance to start etcd again before anything else; replaces the last permit.
+   *
+   * @throws E2dException STORAGE_UNUSABLE
+   */
+  default void permitRestart(RestartPermit permit) throws E2dException {}
+
+  /** Changes when the permit must be given again, because the configuration has changed. */
+  default int configurationStamp() {
+    return 0;
+  }
+
+  /**
+   * Ends the permit. When this returns, not even a power failure brings it back.
+   *
+   * @throws E2dException STORAGE_UNUSABLE
+   */
+  default void forbidRestart() throws E2dException {}
+
+  /** The program that {@link #start} executes, and how it differs from the running one. */
+  EtcdProgram program();
+
+  /**
+   * Calls back at each change of {@link #state}.
+   *
+   * @return ends the subscription when closed
+   */
+  Subscription onChange(Runnable listener);
+
+  /** A subscription that ends when closed. */
+  interface Subscription extends AutoCloseable {
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,60 @@
+package sh.crit.e2d.internal.etcd.process;
+
+import java.util.List;
+import sh.crit.e2d.api.model.HostPort;
+
+/**
+ * Allows a member to start again at once after an interruption, before the rest of e2d runs.
+ *
+ * <p>Whoever starts it asks the other members first. If one answers, it must list the same members.
+ *
+ * @param clusterId the member's cluster
+ * @param memberId the member
+ * @param peerUrl where the cluster lists it
+ * @param others the other members
+ */
+public record RestartPermit(long clusterId, long memberId, String peerUrl, List<Other> others) {
+  public RestartPermit {
+    others = List.copyOf(others);
+  }
+
+  /**
+   * Another member of the cluster.
+   *
+   * @param memberId its ID, by which members tell continuations of one cluster apart
+   * @param peerUrl where the cluster lists it
+   * @param gossip where its node is heard
+   */
+  public record Other(long memberId, String peerUrl, HostPort gossip) {}
+
+  /** What another member answers. */
+  public enum Answer {
+    /** Its machine is off, or the network does not lead there yet. */
+    SILENT,
+    /** Its etcd runs, and lists just these members of this cluster, this one at this address. */
+    LISTED,
+    /** Its etcd does not list the same members, or its node runs without an etcd. */
+    DOUBTFUL,
+    /** Its machine says that neither its etcd nor its node runs. */
+    REFUSED
+  }
+
+  /** Whether the member may start after these answers, whatever discovery would say. */
+  public static boolean allows(List<Answer> answers) {
+    return answers.stream().allMatch(answer -> answer == Answer.LISTED);
+  }
+
+  /**
+   * Whether the member may start after these answers.
+   *
+   * @param closed whether discovery names only the members
+   */
+  public static boolean allows(List<Answer> answers, boolean closed) {
+    if (!closed) {
+      return !answers.isEmpty() && allows(answers);
+    }
+    // The ordinary start needs a network between a majority too. Without one, nobody could object.
+    long reached = 1 + answers.stream().filter(answer -> answer != Answer.SILENT).count();
+    return !answers.contains(Answer.DOUBTFUL) && 2 * reached > answers.size() + 1;
+  }
+}

@@ -1,0 +1,114 @@
+package sh.crit.e2d.internal.etcd.process;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.internal.cluster.HexId;
+
+/**
+ * The file from which the next appliance starts etcd before anything else.
+ *
+ * @param permit whom to ask before
+ * @param conditions what must not have changed, by name
+ * @param commandLine the program and its arguments, none with a line break
+ */
+public record RestartRecord(
+    RestartPermit permit, Map<String, String> conditions, List<String> commandLine) {
+  /** The first line. Another version of e2d may write other lines, which this one ignores. */
+  private static final String FORM = "restart 1";
+
+  private static final String CLUSTER = "cluster ";
+  private static final String MEMBER = "member ";
+  private static final String URL = "url ";
+  private static final String OTHER = "other ";
+  private static final String CONDITION = "condition ";
+  private static final String WORD = "word ";
+
+  /** The last line, with a checksum of all others. */
+  private static final String SUM = "sum ";
+
+  public RestartRecord {
+    conditions = Map.copyOf(conditions);
+    commandLine = List.copyOf(commandLine);
+  }
+
+  /**
+   * The files that must not have been exchanged: etcd, and one of e2d. Another version of e2d may
+   * have taken orders without ending the permit.
+   *
+   * @param home the directory of the appliance
+   */
+  public static List<Path> programs(Path etcd, Path home) {
+    return List.of(etcd, home.resolve("lib").resolve("appliance.args"));
+  }
+
+  /** Returns the content of the file. */
+  public String text() {
+    List<String> lines = new ArrayList<>(List.of(FORM));
+    lines.add(CLUSTER + HexId.format(permit.clusterId()));
+    lines.add(MEMBER + HexId.format(permit.memberId()));
+    lines.add(URL + permit.peerUrl());
+    permit
+        .others()
+        .forEach(o ->
+            lines.add(OTHER + HexId.format(o.memberId()) + ' ' + o.peerUrl() + ' ' + o.gossip()));
+    conditions.forEach((name, value) -> lines.add(CONDITION + name + '=' + value));
+    commandLine.forEach(word -> lines.add(WORD + word));
+    return withSum(lines);
+  }
+
+  private static String withSum(List<String> lines) {
+    String text = String.join("\n", lines) + "\n";
+    CRC32 sum = new CRC32();
+    sum.update(text.getBytes(StandardCharsets.UTF_8));
+    return text + SUM + sum.getValue() + "\n";
+  }
+
+  /** Empty if the text is incomplete, changed, or of another form. */
+  public static Optional<RestartRecord> parse(String text) {
+    List<String> lines = text.lines().toList();
+    if (lines.isEmpty()
+        || !lines.get(0).equals(FORM)
+        || !text.equals(withSum(lines.subList(0, lines.size() - 1)))) {
+      return Optional.empty();
+    }
+    try {
+      Map<String, String> conditions = new LinkedHashMap<>();
+      for (String line : all(lines, CONDITION)) {
+        int equals = line.indexOf('=');
+        conditions.put(line.substring(0, equals), line.substring(equals + 1));
+      }
+      RestartPermit permit =
+          new RestartPermit(
+              HexId.parse(one(lines, CLUSTER)),
+              HexId.parse(one(lines, MEMBER)),
+              one(lines, URL),
+              all(lines, OTHER).stream().map(RestartRecord::other).toList());
+      return Optional.of(new RestartRecord(permit, conditions, all(lines, WORD)));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static RestartPermit.Other other(String line) {
+    String[] words = line.split(" ", 3);
+    return new RestartPermit.Other(HexId.parse(words[0]), words[1], HostPort.parse(words[2], 0));
+  }
+
+  private static String one(List<String> lines, String kind) {
+    return all(lines, kind).get(0);
+  }
+
+  private static List<String> all(List<String> lines, String kind) {
+    return lines.stream()
+        .filter(line -> line.startsWith(kind))
+        .map(line -> line.substring(kind.length()))
+        .toList();
+  }
+}

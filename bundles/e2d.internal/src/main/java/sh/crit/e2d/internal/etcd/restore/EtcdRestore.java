@@ -1,0 +1,240 @@
+package sh.crit.e2d.internal.etcd.restore;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+
+/**
+ * Creates the data directory of a new cluster from a database, with etcd's own tool.
+ *
+ * <p><b>Lifecycle.</b> One per appliance. <b>Threading.</b> Any thread, concurrently on different
+ * directories. <b>Errors.</b> {@link E2dException}: ETCD_MISSING without the tool; SNAPSHOT_DAMAGED
+ * if the tool rejects the database; STORAGE_UNUSABLE for the disk; PRECONDITION_FAILED if the
+ * target exists; FAILED if the tool fails for another reason. No files are left then.
+ * <b>Cancellation.</b> Interrupt the thread: the tool is stopped, its output is removed, and the
+ * error is CANCELLED.
+ */
+public interface EtcdRestore {
+  /** Creates the data; it is durable when this returns. */
+  void restore(Order order) throws E2dException;
+
+  /**
+   * Moves prepared data to this node's data directory in one step.
+   *
+   * @param prepared the {@link Order#into} of a {@link #restore}
+   * @throws E2dException PRECONDITION_FAILED if there is member data here or no prepared data;
+   *     STORAGE_UNUSABLE, then nothing has changed
+   */
+  void adopt(Path prepared) throws E2dException;
+
+  /**
+   * Starts a temporary etcd with one member on a database, with its own ports on loopback.
+   *
+   * @param workDir a directory for its files, which is removed at the end; must not exist, be
+   *     empty, or be left from a temporary etcd of an appliance that was killed
+   */
+  Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException;
+
+  /** The same at another pace, if the provider has one. */
+  default Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
+      throws E2dException {
+    return scratch(database, hashed, workDir);
+  }
+
+  /**
+   * Reads a database, to add changes to it without an etcd. The writer's temporary files lie beside
+   * the database and have no names. They take the size of the changes, and 200 bytes for each key.
+   *
+   * @param database with or without etcd's hash, which is not checked. It is only read, and must
+   *     stay as it is until the writer is closed
+   * @param gentle whether to write only as fast as the disk takes it, beside a serving etcd
+   * @param progress receives the share of this call that is done, from 0 to 1
+   * @return empty if the provider does not know all of this database; a {@link #scratch} may
+   */
+  default Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
+      throws E2dException {
+    return Optional.empty();
+  }
+
+  /** Opens the data of this node's own member; empty if it has none. */
+  default Optional<MemberRemains> remains() throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "etcd.remains", "", "this provider cannot read the files of a member");
+  }
+
+  /** Returns the storage version of a database, such as 3.7.0; empty if none is known. */
+  default String storageVersion(Path database) throws E2dException {
+    return "";
+  }
+
+  /**
+   * Checks that this node's etcd starts on a database of a {@link #storageVersion}.
+   *
+   * @throws E2dException ETCD_MISSING, naming both versions
+   */
+  default void requireSupported(String storageVersion) throws E2dException {}
+
+  /** Returns the version of the etcd that this node has started last; empty if it is unknown. */
+  default String lastVersion() {
+    return "";
+  }
+
+  /**
+   * Lets prepared data start with at least the minor version that its cluster ran. A configured
+   * program counts more.
+   *
+   * @param prepared the {@link Order#into} of a {@link #restore}
+   * @param version such as 3.6.18; empty if it is unknown
+   */
+  default void keepVersion(Path prepared, String version) throws E2dException {}
+
+  /** Whether this node's tool supports {@link Order#bumpRevision} without a target revision. */
+  default boolean toolRaisesRevision() throws E2dException {
+    return true;
+  }
+
+  /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
+  default String loginName() {
+    return "";
+  }
+
+  /** Returns that user with a new hash of its password, for {@link Order#login}. */
+  default Optional<Bytes> login() throws E2dException {
+    return Optional.empty();
+  }
+
+  /**
+   * Makes the next start in the mode {@link EtcdLaunch.Mode#RECOVER} raise revision, Raft index and
+   * term before it serves clients, who may have seen higher ones.
+   *
+   * @param login see {@link Order#login}
+   */
+  default void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException {}
+
+  /** How soon a temporary etcd ends leases and gives up requests. */
+  enum Pace {
+    USUAL,
+    /**
+     * For work that failed at the usual pace. No lease is shorter than a minute, and a request may
+     * take as long; so may the start.
+     */
+    PATIENT
+  }
+
+  /**
+   * A data directory to create.
+   *
+   * @param database the file
+   * @param hashed whether the database has etcd's hash at its end, which is checked then
+   * @param into the etcd data directory to create; must not exist
+   * @param name this node's member name
+   * @param founders all members of the new cluster, this node among them
+   * @param token a new one for each restore, so that members of two restores never connect
+   * @param bumpRevision added to the revision, so that clients that watched the lost cluster never
+   *     see a revision twice; all older revisions are marked as compacted. 0 to leave the revision,
+   *     and if the tool does not support it
+   * @param age the age of the database. Leases that had less time to live have expired by now: they
+   *     are revoked, and their keys deleted, before the data is created. Zero leaves all leases as
+   *     they are, unless some are known. All founders of a cluster need the same age
+   * @param revision the revision that the data gets, with any tool, and up to which it counts as
+   *     compacted. Only a database that has reached it already gets the bump instead. 0 for none
+   * @param leases overrules the age for single leases
+   * @param index the Raft index at which the member begins; 0 leaves it to the tool. etcd answers a
+   *     request with an old token only once it has reached the index in that token
+   * @param login replaces the user of its name, if the database has authentication enabled
+   */
+  record Order(
+      Path database,
+      boolean hashed,
+      Path into,
+      String name,
+      List<Ballot.Founder> founders,
+      String token,
+      long bumpRevision,
+      Duration age,
+      long revision,
+      KnownLeases leases,
+      long index,
+      Optional<Bytes> login) {
+    public Order {
+      founders = List.copyOf(founders);
+      Objects.requireNonNull(age, "age");
+      Objects.requireNonNull(leases, "leases");
+    }
+
+    /** An order that leaves the Raft index and the users as they are. */
+    public Order(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.Founder> founders,
+        String token,
+        long bumpRevision,
+        Duration age,
+        long revision,
+        KnownLeases leases) {
+      this(
+          database,
+          hashed,
+          into,
+          name,
+          founders,
+          token,
+          bumpRevision,
+          age,
+          revision,
+          leases,
+          0,
+          Optional.empty());
+    }
+
+    /** An order that goes by the bump and the age alone. */
+    public Order(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.Founder> founders,
+        String token,
+        long bumpRevision,
+        Duration age) {
+      this(database, hashed, into, name, founders, token, bumpRevision, age, 0, KnownLeases.NONE);
+    }
+
+    /** An order that leaves all leases as they are. */
+    public Order(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.Founder> founders,
+        String token,
+        long bumpRevision) {
+      this(database, hashed, into, name, founders, token, bumpRevision, Duration.ZERO);
+    }
+  }
+
+  /**
+   * An etcd that runs until it is closed, which removes all its files. It is ended when it has done
+   * no work for minutes.
+   */
+  interface Scratch extends AutoCloseable {
+    /** The deadline for calls of it, which fail by its end when it makes no progress. */
+    Duration NO_DEADLINE = Duration.ofDays(7);
+
+    /** Its client URL. */
+    String endpoint();
+
+    @Override
+    void close();
+  }
+}

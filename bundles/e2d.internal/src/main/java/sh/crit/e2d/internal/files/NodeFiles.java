@@ -1,0 +1,288 @@
+package sh.crit.e2d.internal.files;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * The files of a node. All are below the configured data directory, so that several nodes can run
+ * on one machine, and a data directory always includes its node's name and founding votes.
+ *
+ * <pre>
+ * dataDir/member/         etcd's data
+ * dataDir/e2d/            files of e2d: state.json, backups.seen, appliance.pid, etcd.pid,
+ * control.sock, log/, cache/
+ * dataDir/e2d/pki/        certificates that the node issues to itself, with their keys
+ * dataDir/e2d/history/    time lines of the status page; may be lost at any time
+ * dataDir/e2d/aside/      member data that was moved aside, by time and reason
+ * dataDir/e2d/bundle/     the backup of a recovery bundle that is being made; may be lost
+ * dataDir/e2d/recovered/  the store that a recovery bundle was unpacked to
+ * dataDir/e2d/restore/    backups that are being unpacked; may be lost at any time
+ * dataDir/e2d/restore.db  a backup's database, while other nodes need it; may be lost at any time
+ * </pre>
+ *
+ * @param dataDir absolute and normalized
+ */
+public record NodeFiles(Path dataDir) {
+  /** Some kernels reject longer paths of Unix sockets. */
+  private static final int MAX_SOCKET_PATH_LENGTH = 100;
+
+  public NodeFiles {
+    dataDir = dataDir.toAbsolutePath().normalize();
+  }
+
+  /** etcd's member data. */
+  public Path member() {
+    return dataDir.resolve("member");
+  }
+
+  /** etcd's database, which it has open while it runs. */
+  public Path database() {
+    return member().resolve("snap").resolve("db");
+  }
+
+  /** Which backup the member's data was made from; absent if this node did not restore it. */
+  public Path restoreMarker() {
+    return member().resolve("restored.json");
+  }
+
+  /** What a recovery has yet to change in the member's data; absent when it is done. */
+  public Path pendingRecovery() {
+    return member().resolve("recovering");
+  }
+
+  /** Two lines: the member's revision before its last recovery, and its Raft index after it. */
+  public Path recoveredRevision() {
+    return member().resolve("recovered");
+  }
+
+  /** Which database has a vote when the members' data differs; may be lost. */
+  public Path trustedDatabase() {
+    return member().resolve("trusted");
+  }
+
+  /** The directory of all files of e2d. */
+  public Path home() {
+    return dataDir.resolve("e2d");
+  }
+
+  /** The node's name and founding votes. */
+  public Path state() {
+    return home().resolve("state.json");
+  }
+
+  /** The URLs of {@code snapshot.file} at which this node has seen backups, one in each line. */
+  public Path seenBackups() {
+    return home().resolve("backups.seen");
+  }
+
+  /** The members whose backups still have to be marked, because their data differed. */
+  public Path contradicted() {
+    return home().resolve("contradicted");
+  }
+
+  /** What this node has asked of the store of its backups in the last day. */
+  public Path storeTraffic() {
+    return home().resolve("store-traffic.json");
+  }
+
+  /** The mass deletions that this node has seen. It holds names of keys, and may be lost. */
+  public Path massDeletions() {
+    return home().resolve("deletions.json");
+  }
+
+  /** This node's copy of what the cluster remembers of its clients' certificates. */
+  public Path clientCertificates() {
+    return home().resolve("client-certificates.json");
+  }
+
+  /** The {@link ProcessRecord} of the appliance. */
+  public Path appliancePid() {
+    return home().resolve("appliance.pid");
+  }
+
+  /** The file on which a running appliance holds a lock. */
+  public Path applianceLock() {
+    return home().resolve("appliance.lock");
+  }
+
+  /** The {@link ProcessRecord} of etcd. */
+  public Path etcdPid() {
+    return home().resolve("etcd.pid");
+  }
+
+  /** The address that this node told others when its etcd was last started. */
+  public Path address() {
+    return home().resolve("address");
+  }
+
+  /** The address that discovery has selected on a machine with several addresses. */
+  public Path discoveredAddress() {
+    return home().resolve("address.discovered");
+  }
+
+  /** Where earlier versions stored etcd's version; {@link #etcdLaunch} has it now. */
+  public Path etcdVersion() {
+    return home().resolve("etcd.version");
+  }
+
+  /** Certificates that the node issues to itself if none are configured, with their keys. */
+  public Path pki() {
+    return home().resolve("pki");
+  }
+
+  /** What etcd was last started with; without it, a change of etcd's version may go undetected. */
+  public Path etcdLaunch() {
+    return home().resolve("etcd.launch");
+  }
+
+  /** The last additional flags that worked for etcd. */
+  public Path etcdFlags() {
+    return home().resolve("etcd.flags");
+  }
+
+  /** How the next appliance starts etcd before anything else; absent unless all is well. */
+  public Path etcdRestart() {
+    return home().resolve("etcd.restart");
+  }
+
+  /** What the node knows of standbys; absent if its cluster never had or was one. */
+  public Path standby() {
+    return home().resolve("standby.json");
+  }
+
+  /** The certificates with which only this node reaches an etcd that is read-only for clients. */
+  public Path readOnly() {
+    return home().resolve("read-only");
+  }
+
+  /** The machine on which the data was last used. */
+  public Path machine() {
+    return home().resolve("machine");
+  }
+
+  /** The etcd that an order has selected instead of the configured one; absent if there is none. */
+  public Path etcdInstead() {
+    return home().resolve("etcd.instead");
+  }
+
+  /** A copy of an etcd whose file was replaced while it was running. */
+  public Path formerEtcd() {
+    return home().resolve("former").resolve("etcd");
+  }
+
+  /** Log files of the appliance and of etcd. */
+  public Path logs() {
+    return home().resolve("log");
+  }
+
+  /** What the status page shows of the past, and the alerts that were sent; may be lost. */
+  public Path history() {
+    return home().resolve("history");
+  }
+
+  /** When this node saw its member at which revision; may be lost. */
+  public Path revisionTimes() {
+    return home().resolve("revision-times");
+  }
+
+  /** Backups that are unpacked while earlier keys are read from them; may be lost at any time. */
+  public Path past() {
+    return home().resolve("past");
+  }
+
+  /** The owner's record as it was last read, with a secret link to read it again. */
+  public Path ownerBookmark() {
+    return home().resolve("owner.bookmark");
+  }
+
+  /** Exists from a start of etcd before the framework until that etcd has a quorum. */
+  public Path etcdFirst() {
+    return home().resolve("etcd.first");
+  }
+
+  /** What a node remembers of its store's owner. */
+  public Path storeOwner() {
+    return home().resolve("owner");
+  }
+
+  /** Which of the histories in its store a companion's cluster continues; may be lost. */
+  public Path companionHistory() {
+    return home().resolve("companion-history.json");
+  }
+
+  /** The IDs of a companion's last two clusters, as earlier versions of e2d wrote them. */
+  public Path companionClusters() {
+    return home().resolve("clusters");
+  }
+
+  /** The members of the cluster that a companion looks after; may be lost. */
+  public Path companionMembers() {
+    return home().resolve("members.json");
+  }
+
+  /** A companion's unpacked backup, if it reads no data directory; may be lost at any time. */
+  public Path storedCopy() {
+    return home().resolve("copy");
+  }
+
+  /** The OSGi framework's storage; may be lost at any time. */
+  public Path cache() {
+    return home().resolve("cache");
+  }
+
+  /** The values that {@code undelete} has overwritten, and the revisions of unfinished runs. */
+  public Path undelete() {
+    return home().resolve("undelete");
+  }
+
+  /** Member data that was moved aside. */
+  public Path aside() {
+    return home().resolve("aside");
+  }
+
+  /** Backups that are being unpacked, and prepared data that is not in use yet. */
+  public Path restore() {
+    return home().resolve("restore");
+  }
+
+  /** The database of a backup that this node and perhaps others are restoring. */
+  public Path restoreDatabase() {
+    return home().resolve("restore.db");
+  }
+
+  /** What the founders of a restore have agreed on about leases; may be lost. */
+  public Path restoreLeases() {
+    return home().resolve("restore.leases");
+  }
+
+  /** The nodes' user in etcd that the founders of a restore have agreed on; may be lost. */
+  public Path restoreLogin() {
+    return home().resolve("restore.login");
+  }
+
+  /**
+   * The control socket: in {@link #home()}, or, if that path would be too long, in the temporary
+   * directory with a name derived from the data directory.
+   */
+  public Path controlSocket() {
+    Path inHome = home().resolve("control.sock");
+    if (inHome.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_SOCKET_PATH_LENGTH) {
+      return inHome;
+    }
+    String user = System.getProperty("user.name", "user");
+    return Path.of("/tmp", "e2d-" + user, digest(dataDir.toString()) + ".sock");
+  }
+
+  private static String digest(String text) {
+    try {
+      byte[] hash =
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(hash, 0, 12);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package sh.crit.e2d.internal.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Finds out whether another process sees the same files at a path as this one. In a container it
+ * does not, and an etcd there has a different data directory. In the mount namespace that a service
+ * manager creates for each start of a service it does.
+ *
+ * <p>Safe for use by any thread.
+ */
+public final class SharedFiles {
+  private static final Path PROC = Path.of("/proc");
+
+  private SharedFiles() {}
+
+  /**
+   * Compares the path as both processes see it.
+   *
+   * @param process any process
+   * @param path absolute; if it does not exist, its nearest existing parent is compared
+   * @return whether it is the same file; empty if this is not known, for example for processes of
+   *     other users, processes that have ended, and on systems without {@code /proc}
+   */
+  public static Optional<Boolean> same(ProcessHandle process, Path path) {
+    Path directory = PROC.resolve(Long.toString(process.pid()));
+    Optional<Path> own = mounts(PROC.resolve("self"));
+    Optional<Path> other = mounts(directory);
+    if (own.isEmpty() || other.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(own.equals(other) || sameBelow(directory.resolve("root"), path));
+  }
+
+  private static Optional<Path> mounts(Path process) {
+    try {
+      return Optional.of(Files.readSymbolicLink(process.resolve("ns/mnt")));
+    } catch (IOException | UnsupportedOperationException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean sameBelow(Path root, Path path) {
+    Path place = path;
+    while (!Files.exists(place) && place.getParent() != null) {
+      place = place.getParent();
+    }
+    try {
+      // By device and inode, because links are resolved from the root of the other process.
+      Object ours = Files.getAttribute(place, "unix:ino");
+      Path theirs = root.resolve(place.getRoot().relativize(place));
+      return ours.equals(Files.getAttribute(theirs, "unix:ino"))
+          && Files.getAttribute(place, "unix:dev").equals(Files.getAttribute(theirs, "unix:dev"));
+    } catch (IOException | UnsupportedOperationException e) {
+      // The other process does not have it, or this one may not see it.
+      return false;
+    }
+  }
+}

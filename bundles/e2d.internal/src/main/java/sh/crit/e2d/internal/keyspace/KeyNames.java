@@ -1,0 +1,95 @@
+package sh.crit.e2d.internal.keyspace;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * Quotes the names of keys in a sentence, so that they can be left out wherever the sentence goes.
+ *
+ * <p>Whoever words a warning, an alert, an event, an order or an error passes each key, prefix,
+ * namespace and resource through {@link #quote}. A command that contains one is quoted as a whole,
+ * so that it can be copied. The sentence stays one string, which people, files and nodes of earlier
+ * versions take as it is. Whoever must not show names passes it through {@link #hide}.
+ */
+public final class KeyNames {
+  /** What stands in the place of a name. */
+  public static final String HIDDEN = "«hidden»";
+
+  private static final Pattern QUOTED = Pattern.compile("«[^»]*»?");
+
+  /** Control and direction characters, blanks, quotes, and what no terminal draws. */
+  private static final Pattern UNPRINTABLE =
+      Pattern.compile(
+          "[\\p{C}\\p{Z}\\\\'«»\\u034f\\u115f\\u1160\\u17b4\\u17b5\\u180b-\\u180f\\u2800\\u3164"
+              + "\\ufe00-\\ufe0f\\uffa0\\ufffc\\ufffd\\x{e0100}-\\x{e01ef}]");
+
+  private static final Pattern MARK = Pattern.compile("\\p{M}");
+  private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
+
+  private KeyNames() {}
+
+  /**
+   * Writes any key as one word. Printable UTF-8 stays as it is. Every other byte becomes {@code
+   * \xNN}, and so do the space, the backslash and the quotes. Such a word cannot control a
+   * terminal, and can be typed between apostrophes in any shell.
+   */
+  public static String text(byte[] key) {
+    StringBuilder text = new StringBuilder(key.length);
+    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+    ByteBuffer in = ByteBuffer.wrap(key);
+    CharBuffer valid = CharBuffer.allocate(key.length);
+    while (in.hasRemaining()) {
+      boolean malformed = decoder.decode(in, valid.clear(), true).isError();
+      append(valid.flip().toString(), text);
+      if (malformed) {
+        text.append(ESCAPES.formatHex(new byte[] {in.get()}));
+      }
+    }
+    return text.toString();
+  }
+
+  /** A mark is shown only after a letter, so that it cannot change a quote or an escape. */
+  private static void append(String valid, StringBuilder text) {
+    boolean afterLetter = false;
+    for (int at = 0; at < valid.length(); at = valid.offsetByCodePoints(at, 1)) {
+      int point = valid.codePointAt(at);
+      if (point > ' ' && point < 0x7f && point != '\\' && point != '\'') {
+        text.append((char) point);
+        afterLetter = Character.isLetter(point);
+      } else {
+        String one = Character.toString(point);
+        boolean mark = MARK.matcher(one).matches();
+        boolean shown = !UNPRINTABLE.matcher(one).matches() && (afterLetter || !mark);
+        text.append(shown ? one : ESCAPES.formatHex(one.getBytes(StandardCharsets.UTF_8)));
+        afterLetter = shown && (mark || Character.isLetter(point));
+      }
+    }
+  }
+
+  /** The {@link #text} of a key in quotes, with three dots for what follows so many bytes. */
+  public static String quote(byte[] key, int mostBytes) {
+    if (key.length <= mostBytes) {
+      return quote(text(key));
+    }
+    int end = mostBytes;
+    while (end > Math.max(0, mostBytes - 3) && (key[end] & 0xc0) == 0x80) {
+      end--;
+    }
+    return quote(text(Arrays.copyOf(key, end)) + "...");
+  }
+
+  /** The name between « and ». These two characters are written as their bytes inside of it. */
+  public static String quote(String name) {
+    return "«" + name.replace("«", "\\xc2\\xab").replace("»", "\\xc2\\xbb") + "»";
+  }
+
+  /** The sentence without what is quoted in it, also if its end was cut off within a name. */
+  public static String hide(String sentence) {
+    return QUOTED.matcher(sentence).replaceAll(HIDDEN);
+  }
+}

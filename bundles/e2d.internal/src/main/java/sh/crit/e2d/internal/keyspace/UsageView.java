@@ -1,0 +1,102 @@
+package sh.crit.e2d.internal.keyspace;
+
+import java.util.List;
+
+/**
+ * What the keys with one prefix take of the database. Sizes are the bytes of keys and values.
+ *
+ * @param revision the revision that was counted
+ * @param time when it was counted, ISO-8601 in UTC
+ * @param watchedSeconds the last seconds that growth and writes refer to; 0 if they are unknown
+ * @param total all keys with the prefix that was asked for
+ * @param parts the largest parts of the total, largest first; they do not overlap
+ * @param rest what the parts leave of the total; it has no prefix
+ * @param namespaces the largest namespaces of Kubernetes over all resources, without prefixes;
+ *     empty unless all of Kubernetes' keys were asked for
+ * @param busiestParts the parts with the most writes, whatever their size
+ * @param leases the leases of the whole database
+ * @param notes what else the reader must know, such as the age of the answer
+ */
+public record UsageView(
+    long revision,
+    String time,
+    long watchedSeconds,
+    Share total,
+    List<Share> parts,
+    Share rest,
+    List<Share> namespaces,
+    List<Share> busiestParts,
+    List<LargeKey> largestKeys,
+    List<BusyKey> busiestKeys,
+    long leases,
+    List<String> notes) {
+
+  public UsageView {
+    parts = List.copyOf(parts);
+    namespaces = List.copyOf(namespaces);
+    busiestParts = List.copyOf(busiestParts);
+    largestKeys = List.copyOf(largestKeys);
+    busiestKeys = List.copyOf(busiestKeys);
+    notes = List.copyOf(notes);
+  }
+
+  /** Without notes. */
+  public UsageView(
+      long revision,
+      String time,
+      long watchedSeconds,
+      Share total,
+      List<Share> parts,
+      Share rest,
+      List<Share> namespaces,
+      List<Share> busiestParts,
+      List<LargeKey> largestKeys,
+      List<BusyKey> busiestKeys,
+      long leases) {
+    this(
+        revision,
+        time,
+        watchedSeconds,
+        total,
+        parts,
+        rest,
+        namespaces,
+        busiestParts,
+        largestKeys,
+        busiestKeys,
+        leases,
+        List.of());
+  }
+
+  /**
+   * A group of keys.
+   *
+   * @param prefix what they begin with; a part that does not end with a slash is a single key
+   * @param resource their resource of Kubernetes, or empty
+   * @param namespace their namespace of Kubernetes, or empty
+   * @param keys those that exist
+   * @param leasedKeys those of them that have a lease
+   * @param liveBytes their size
+   * @param oldBytes the size of replaced and deleted revisions, which a compaction frees
+   * @param growthBytesPerSecond what writes add to live and old bytes together
+   * @param growthKeysPerSecond creations less deletions
+   * @param writesPerSecond puts and deletions of single keys
+   */
+  public record Share(
+      String prefix,
+      String resource,
+      String namespace,
+      long keys,
+      long leasedKeys,
+      long liveBytes,
+      long oldBytes,
+      double growthBytesPerSecond,
+      double growthKeysPerSecond,
+      double writesPerSecond) {}
+
+  /** A key that exists, with its size. */
+  public record LargeKey(String key, long bytes) {}
+
+  /** A key that was written often of late. */
+  public record BusyKey(String key, double writesPerSecond, double growthBytesPerSecond) {}
+}

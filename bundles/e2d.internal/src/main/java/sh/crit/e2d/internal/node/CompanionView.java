@@ -1,0 +1,23 @@
+package sh.crit.e2d.internal.node;
+
+/**
+ * The part of a companion, which is a node that only looks after an etcd that somebody else runs.
+ * One of a cluster's companions makes the backups and records the changes.
+ *
+ * @param records whether that is this node
+ * @param recorder the name of that node; empty if none is known
+ */
+public record CompanionView(boolean records, String recorder) {
+
+  /** A companion that does not record, and knows no other that does. */
+  public static final CompanionView NO_RECORDER = new CompanionView(false, "");
+
+  /** Why a companion refuses what would manage its cluster. */
+  public static final String REFUSAL =
+      "this node is a companion of an etcd that somebody else runs, and does not manage it";
+
+  /** Whether another companion is known to record, and so to send the alerts. */
+  public boolean standsBy() {
+    return !records && !recorder.isEmpty();
+  }
+}

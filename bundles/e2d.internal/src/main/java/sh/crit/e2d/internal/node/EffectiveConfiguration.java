@@ -1,0 +1,70 @@
+package sh.crit.e2d.internal.node;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The configuration of a running node, for use on another machine. An OSGi service; any thread. */
+public interface EffectiveConfiguration {
+  /** The folder of the files that a document names, relative to the document. */
+  String FOLDER = "pki";
+
+  /** Begins the warning about settings that are in force, but are not in the file. */
+  String UNSAVED = "changed in Config Admin, but not in the file: ";
+
+  /**
+   * A configuration with its files.
+   *
+   * @param document YAML with all that the file and the environment set, secrets included
+   * @param files the certificates and keys on this machine, by their names in {@link #FOLDER}
+   */
+  record Export(String document, Map<String, Path> files) {
+    public Export {
+      files = Map.copyOf(files);
+    }
+
+    /** Omits the document. */
+    @Override
+    public String toString() {
+      return files.toString();
+    }
+  }
+
+  /** The configuration that was last applied; empty if none was valid so far. */
+  Optional<Export> export();
+
+  /**
+   * A configuration, divided into what strangers may see and the rest.
+   *
+   * @param withheld the values that are not shown in full, by their keys
+   */
+  record Disclosure(List<Shown> settings, Map<String, String> withheld) {
+    public Disclosure {
+      settings = List.copyOf(settings);
+      withheld = Map.copyOf(withheld);
+    }
+
+    /** A key, what may be seen of its value, and where it was set. */
+    public record Shown(String key, String value, String origin) {}
+
+    /** Omits what is withheld. */
+    @Override
+    public String toString() {
+      return settings.toString();
+    }
+  }
+
+  /** The configuration in force; empty if there is none, or if the provider does not tell. */
+  default Optional<Disclosure> disclose() {
+    return Optional.empty();
+  }
+
+  /**
+   * The content of the file with which the node runs, which has no bytes if there is no file. It is
+   * absent while a restart would bring other settings into force. It never blocks.
+   */
+  default Optional<byte[]> fileInForce() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,37 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Why a node has acted on a sick member by itself. */
+public enum HealingCause {
+  SICK_LEADER(23),
+  HUNG_ETCD(24),
+  USELESS_MEMBER(25),
+  DATA_DIFFERS(26);
+
+  private final int situation;
+
+  HealingCause(int situation) {
+    this.situation = situation;
+  }
+
+  /** The healing of which a decision is a step; empty if it is none, or only waits. */
+  public static Optional<HealingCause> of(ExplanationView decision) {
+    return Stream.of(values())
+        .filter(each -> each.situation == decision.situation() && !decision.step().isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * The last step of this healing that succeeded.
+   *
+   * @param decisions the newest first
+   */
+  public Optional<ExplanationView> lastIn(List<ExplanationView> decisions) {
+    return decisions.stream()
+        .filter(each -> each.situation() == situation && each.outcome().equals("done"))
+        .findFirst();
+  }
+}

@@ -1,0 +1,41 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+
+/**
+ * The health of this node.
+ *
+ * @param healthy whether every check passed
+ * @param checks the checks in the order in which they were made
+ * @param sickness the ailment that impairs its member, in one sentence; empty for none. A member
+ *     that is merely slow passes the checks
+ * @param assessment what the status of the node means for an operator
+ */
+public record HealthChecksView(
+    boolean healthy, List<Check> checks, String sickness, Assessment assessment) {
+  /**
+   * One check.
+   *
+   * @param name a stable name
+   * @param passed whether it passed
+   * @param detail the finding in one line
+   */
+  public record Check(String name, boolean passed, String detail) {}
+
+  /** Answers of earlier versions have no sickness and no assessment. */
+  public HealthChecksView {
+    sickness = sickness == null ? "" : sickness;
+    assessment = assessment == null ? Assessment.NONE : assessment;
+    checks = List.copyOf(checks);
+  }
+
+  /** Without an assessment. */
+  public HealthChecksView(boolean healthy, List<Check> checks, String sickness) {
+    this(healthy, checks, sickness, Assessment.NONE);
+  }
+
+  /** Without a sickness. */
+  public HealthChecksView(boolean healthy, List<Check> checks) {
+    this(healthy, checks, "");
+  }
+}

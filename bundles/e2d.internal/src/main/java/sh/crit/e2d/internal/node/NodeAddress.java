@@ -1,0 +1,37 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+
+/**
+ * Lets discovery select the address that this node advertises. An OSGi service of e2d, which
+ * plugins do not implement.
+ *
+ * <p><b>Threading.</b> Any thread; may block for name lookups. <b>Cancellation.</b> An interrupt
+ * ends the wait, but not a change of the address.
+ */
+public interface NodeAddress {
+  /** Whether the address is a guess among several, which discovery has never confirmed. */
+  boolean isProvisional();
+
+  /**
+   * Returns if the current address remains in force. Otherwise it changes the address, which
+   * restarts the components that use it.
+   *
+   * @param peers gossip addresses, which may include this node's
+   * @throws E2dException if the address has changed or is changing, so the caller must not use it
+   */
+  void follow(List<HostPort> peers) throws E2dException;
+
+  /** Empty unless these gossip addresses include one of this machine that the node does not use. */
+  Optional<Mismatch> mismatch(List<HostPort> peers);
+
+  /**
+   * A difference between the advertised and the discovered address.
+   *
+   * @param detail both addresses and the cause, in one line
+   */
+  record Mismatch(String detail, String remedy) {}
+}

@@ -1,0 +1,152 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.service.Appliance;
+import sh.crit.e2d.api.service.HealthView;
+import sh.crit.e2d.api.service.StatusView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+
+/**
+ * The running node or companion, for e2d's own commands and monitoring. Core registers it as an
+ * OSGi service. Code that needs a node which manages its cluster asks for {@link ClusterManager}.
+ *
+ * <p>Threading: every method may be called from any thread; those that use etcd block for up to a
+ * few seconds. Errors: if etcd cannot be reached, the result shows that; there is no exception,
+ * unless the method declares one.
+ */
+public interface NodeService extends Appliance {
+  /** The state of this node. */
+  NodeStatusView nodeStatus();
+
+  @Override
+  default StatusView status() {
+    NodeStatusView all = nodeStatus();
+    return new StatusView(
+        all.node(),
+        all.clusterId(),
+        all.members(),
+        all.leader(),
+        all.etcdVersion(),
+        all.clientUrl(),
+        all.warnings(),
+        all.alarms());
+  }
+
+  /**
+   * The state of this node for probes, which must not wait for any etcd. It may lack the members,
+   * the alarms, the standby and some warnings.
+   */
+  default NodeStatusView localStatus() {
+    return nodeStatus();
+  }
+
+  /**
+   * Calls discovery now; blocks until the provider has answered, at most 20 seconds. Only a {@link
+   * ClusterManager} finds any peers.
+   */
+  default DiscoveryView discover() {
+    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
+  }
+
+  /**
+   * Returns what the node would do next, without doing it. Only a {@link ClusterManager} has any
+   * steps.
+   */
+  default PlanView plan() {
+    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
+  }
+
+  /**
+   * The last decisions that changed anything, newest first. Only a {@link ClusterManager} makes
+   * any.
+   *
+   * @param limit the maximum number, at least 1
+   */
+  default List<ExplanationView> explain(int limit) {
+    return List.of();
+  }
+
+  /** Checks this node and its view of the cluster now. */
+  HealthChecksView healthChecks();
+
+  @Override
+  default HealthView health() {
+    return new HealthView(healthChecks().healthy());
+  }
+
+  /** Whether somebody else runs the cluster, and this node only looks after it. Never blocks. */
+  default boolean isCompanion() {
+    return false;
+  }
+
+  /** The ailments as in {@link #nodeStatus}, from what is known already. Never blocks. */
+  default List<Ailment> ailments() {
+    return List.of();
+  }
+
+  /** The restores that are under way on this node, that of the cluster first. Never blocks. */
+  default List<RestoreView> restores() {
+    return List.of();
+  }
+
+  /** What this node has last measured. Never blocks. */
+  default Vitals vitals() {
+    return Vitals.NONE;
+  }
+
+  /**
+   * The space in the database of this node's etcd, as of the last check some seconds ago; empty if
+   * it is not known.
+   */
+  default Optional<SpaceView> space() {
+    return Optional.empty();
+  }
+
+  /** Like {@link #order(Order, Consumer)}, without progress. */
+  default OrderView order(Order order) throws E2dException {
+    return order(order, line -> {});
+  }
+
+  /**
+   * Executes an order, or returns its plan: an order that needs a confirmation and does not have
+   * that of the current plan changes nothing. Blocks until it is done, including a backup if one is
+   * made before; ends soon if its thread is interrupted.
+   *
+   * @param progress receives the progress of the backup, one line at a time, on the calling thread
+   * @throws E2dException PRECONDITION_FAILED if the order would cause damage or the confirmation is
+   *     not that of the current plan, NOT_FOUND if there is no such subject, or a failure of the
+   *     order or the backup before it
+   */
+  OrderView order(Order order, Consumer<String> progress) throws E2dException;
+
+  /** The last orders that this node began to carry out since its core started, newest first. */
+  default List<PastOrderView> pastOrders() {
+    return List.of();
+  }
+
+  /**
+   * Lists the other nodes that have backups newer than this one in stores that this node does not
+   * see, one line each. Leaves out nodes that do not answer.
+   *
+   * @param backup the ID of a backup
+   * @throws E2dException NOT_FOUND if there is no such backup
+   */
+  default List<String> newerBackups(String backup) throws E2dException {
+    return List.of();
+  }
+
+  /**
+   * Stops etcd, then returns; after that the appliance shuts down.
+   *
+   * @throws E2dException if etcd did not stop
+   */
+  void shutdown() throws E2dException;
+}

@@ -1,0 +1,500 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.standby.StandbyView;
+
+/**
+ * The state of this node in one screen.
+ *
+ * @param node this node's name
+ * @param state what the node is doing
+ * @param reason why, one line
+ * @param clusterId hexadecimal, empty if there is no cluster yet
+ * @param requiredClusterSize the configured size
+ * @param members the members that the cluster lists, empty if no quorum answers
+ * @param leader the leader's name, empty if unknown
+ * @param etcdVersion the version of the etcd binary in use
+ * @param etcdPid the process id of the local etcd, 0 if it is not running
+ * @param etcdAdopted whether an earlier appliance started that process
+ * @param peerUrl this node's advertised peer URL
+ * @param clientUrl this node's advertised client URL
+ * @param gossip this node's gossip address
+ * @param gossipSecured whether gossip is encrypted and authenticated
+ * @param present the names of the recently active nodes, this one included
+ * @param paused those of them that are paused, so that they observe and change nothing
+ * @param lastSnapshot the newest backup, empty if there is none
+ * @param certificates the certificates that this node uses, empty if none are configured
+ * @param waitingFor what must happen before this node can continue; empty if it waits for nothing
+ * @param warnings problems that an operator should solve although the node works
+ * @param alarms those of them for which etcd accepts no writes
+ * @param standby the cluster's part beside a standby; empty if it has none and is none
+ * @param ailments what is wrong with members that are alive, the most urgent first
+ * @param restores those that are under way on this node
+ * @param companion empty unless somebody else runs the cluster. The URLs are then those of the
+ *     member that this node reads, and the client URL is empty while there is none
+ * @param codedWaits {@code waitingFor} with codes; on a companion, its wait for the cluster
+ * @param codedWarnings {@code warnings} with codes
+ * @param backups whether the cluster is backed up
+ */
+public record NodeStatusView(
+    String node,
+    NodeStatus state,
+    String reason,
+    String clusterId,
+    int requiredClusterSize,
+    List<MemberView> members,
+    String leader,
+    String etcdVersion,
+    long etcdPid,
+    boolean etcdAdopted,
+    String peerUrl,
+    String clientUrl,
+    String gossip,
+    boolean gossipSecured,
+    List<String> present,
+    List<String> paused,
+    Optional<SnapshotView> lastSnapshot,
+    List<CertificateView> certificates,
+    List<String> waitingFor,
+    List<String> warnings,
+    List<String> alarms,
+    Optional<StandbyView> standby,
+    List<Ailment> ailments,
+    List<RestoreView> restores,
+    Optional<CompanionView> companion,
+    List<Notice> codedWaits,
+    List<Notice> codedWarnings,
+    BackupHealth backups) {
+
+  /** Whether the cluster is backed up, as far as this node knows. */
+  public enum BackupHealth {
+    NOT_CONFIGURED,
+    /** This node knows no backup of the current cluster yet. */
+    PENDING,
+    FAILING,
+    OK
+  }
+
+  /**
+   * The newest backup.
+   *
+   * @param revision the store's revision in it
+   * @param time when it was made, ISO-8601 in UTC
+   * @param verified whether it was read back and verified
+   * @param changesRevision a later revision that this node knows the stored changes to reach; 0 for
+   *     none
+   */
+  public record SnapshotView(long revision, String time, boolean verified, long changesRevision) {
+    /** Without later changes. */
+    public SnapshotView(long revision, String time, boolean verified) {
+      this(revision, time, verified, 0);
+    }
+  }
+
+  public NodeStatusView {
+    members = List.copyOf(members);
+    present = List.copyOf(present);
+    paused = List.copyOf(paused);
+    certificates = List.copyOf(certificates);
+    waitingFor = List.copyOf(waitingFor);
+    warnings = List.copyOf(warnings);
+    alarms = List.copyOf(alarms);
+    ailments = List.copyOf(ailments);
+    restores = List.copyOf(restores);
+    codedWaits = List.copyOf(codedWaits);
+    codedWarnings = List.copyOf(codedWarnings);
+  }
+
+  /** Gives all waits and warnings the general code. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby,
+      List<Ailment> ailments,
+      List<RestoreView> restores,
+      Optional<CompanionView> companion) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        ailments,
+        restores,
+        companion,
+        WarningCode.OTHER.all(waitingFor),
+        WarningCode.OTHER.all(warnings),
+        lastSnapshot.isPresent() ? BackupHealth.OK : BackupHealth.PENDING);
+  }
+
+  /** Of a node that runs its etcd. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby,
+      List<Ailment> ailments,
+      List<RestoreView> restores) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        ailments,
+        restores,
+        Optional.empty());
+  }
+
+  /** Without restores. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby,
+      List<Ailment> ailments) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        ailments,
+        List.of());
+  }
+
+  /** Without ailments. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms,
+      Optional<StandbyView> standby) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        standby,
+        List.of());
+  }
+
+  /** Without a standby. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings,
+      List<String> alarms) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        Optional.empty());
+  }
+
+  /** The same with the cluster's part beside a standby. */
+  public NodeStatusView with(Optional<StandbyView> part) {
+    return with(part, ailments, restores, codedWaits, codedWarnings, backups);
+  }
+
+  private NodeStatusView with(
+      Optional<StandbyView> part,
+      List<Ailment> found,
+      List<RestoreView> running,
+      List<Notice> waits,
+      List<Notice> warned,
+      BackupHealth health) {
+    return new NodeStatusView(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        alarms,
+        part,
+        found,
+        running,
+        companion,
+        waits,
+        warned,
+        health);
+  }
+
+  /** The same with these ailments. */
+  public NodeStatusView withAilments(List<Ailment> found) {
+    return with(standby, found, restores, codedWaits, codedWarnings, backups);
+  }
+
+  /** The same with these restores. */
+  public NodeStatusView withRestores(List<RestoreView> running) {
+    return with(standby, ailments, running, codedWaits, codedWarnings, backups);
+  }
+
+  /** The same with the codes of its waits and warnings. */
+  public NodeStatusView withCodes(List<Notice> waits, List<Notice> warned) {
+    return with(standby, ailments, restores, waits, warned, backups);
+  }
+
+  /** The same with this state of the backups. */
+  public NodeStatusView withBackups(BackupHealth health) {
+    return with(standby, ailments, restores, codedWaits, codedWarnings, health);
+  }
+
+  /** Whether a wait or a warning has this code. */
+  public boolean has(String code) {
+    return Stream.concat(codedWaits.stream(), codedWarnings.stream())
+        .anyMatch(each -> each.code().equals(code));
+  }
+
+  /** The ailment of this node's own member. */
+  public Optional<Ailment> ownAilment() {
+    return ailments.stream()
+        .filter(each -> !node.isEmpty() && each.member().equals(node))
+        .findFirst();
+  }
+
+  /** Without alarms. */
+  public NodeStatusView(
+      String node,
+      NodeStatus state,
+      String reason,
+      String clusterId,
+      int requiredClusterSize,
+      List<MemberView> members,
+      String leader,
+      String etcdVersion,
+      long etcdPid,
+      boolean etcdAdopted,
+      String peerUrl,
+      String clientUrl,
+      String gossip,
+      boolean gossipSecured,
+      List<String> present,
+      List<String> paused,
+      Optional<SnapshotView> lastSnapshot,
+      List<CertificateView> certificates,
+      List<String> waitingFor,
+      List<String> warnings) {
+    this(
+        node,
+        state,
+        reason,
+        clusterId,
+        requiredClusterSize,
+        members,
+        leader,
+        etcdVersion,
+        etcdPid,
+        etcdAdopted,
+        peerUrl,
+        clientUrl,
+        gossip,
+        gossipSecured,
+        present,
+        paused,
+        lastSnapshot,
+        certificates,
+        waitingFor,
+        warnings,
+        List.of());
+  }
+}

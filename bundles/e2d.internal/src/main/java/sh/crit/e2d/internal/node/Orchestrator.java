@@ -1,0 +1,27 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.cluster.PodSet;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
+
+/**
+ * Reads and evicts the pods of the StatefulSet that {@code discovery.matches} names. It decides
+ * nothing.
+ *
+ * <p><b>Lifecycle.</b> May come and go at any time. <b>Threading.</b> Any thread; calls block.
+ * <b>Errors.</b> {@link E2dException}, without secrets. <b>Cancellation.</b> Calls end by the
+ * query's deadline and when interrupted.
+ */
+public interface Orchestrator {
+  /** The set as it is now; empty if the query names none, or if it is being deleted. */
+  Optional<PodSet> read(Query query) throws E2dException;
+
+  /**
+   * Evicts this very pod, and never its successor. It is terminating or gone when this returns.
+   *
+   * @throws E2dException REFUSED_FOR_NOW if the disruption budget forbids it; after UNREACHABLE the
+   *     pod may be evicted nevertheless
+   */
+  void evict(Query query, PodSet.Pod pod) throws E2dException;
+}

@@ -1,0 +1,42 @@
+package sh.crit.e2d.internal.node;
+
+import java.util.List;
+
+/**
+ * A file of {@code plugins/}, or one of the appliance's own bundles that provides something.
+ *
+ * @param name the bundle's symbolic name, or the name of the file if it has none
+ * @param version its version, empty if it has none
+ * @param file the file in {@code plugins/}; empty for a bundle of the appliance
+ * @param provides what the configuration may refer to, such as {@code discovery dns/a} or {@code
+ *     storage s3}
+ * @param state its state
+ * @param replaces the version of the appliance's own bundle that it replaces; empty for none
+ * @param since when it got this state, ISO-8601 in UTC; empty for a bundle of the appliance
+ * @param reason why it is not active, or another remark, in one line; may be empty
+ */
+public record PluginView(
+    String name,
+    String version,
+    String file,
+    List<String> provides,
+    State state,
+    String replaces,
+    String since,
+    String reason) {
+  public PluginView {
+    provides = List.copyOf(provides);
+  }
+
+  /** The states of a plugin. */
+  public enum State {
+    /** Its bundle is active. */
+    ACTIVE,
+    /** It needs something that another plugin may provide. */
+    WAITING,
+    /** Its file is not complete yet. */
+    INCOMPLETE,
+    /** It is not accepted. */
+    REFUSED
+  }
+}

@@ -1,0 +1,176 @@
+package sh.crit.e2d.internal.owner;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A node that wants to know whose its store is.
+ *
+ * @param party its cluster, or the nodes with which it would restore one
+ */
+public record Claimant(Party party, Role role, Intent intent, Place place, Past past) {
+  /** What the node has. */
+  public enum Role {
+    /** No data, and it sees no cluster. */
+    EMPTY,
+    /** Data, but no quorum. */
+    DOWN,
+    /** A member of a cluster with a quorum. */
+    SERVING
+  }
+
+  /** How far the node goes. An owner answers questions in any case. */
+  public enum Intent {
+    /** It only reads. */
+    WATCH,
+    /** It asks another owner whether that lives. */
+    ASK,
+    /** It also takes the store if that is free. */
+    CLAIM,
+    /** It takes the store, because an operator says so. */
+    ORDER,
+    /**
+     * It only asks whether its own cluster has a quorum elsewhere. The verdict is TAKEN after an
+     * answer, FREE after silence or proof, ASKING until then, and VACANT if nobody can be asked.
+     */
+    PROBE
+  }
+
+  /** What a node has saved, or has heard from the other members. */
+  public enum Mark {
+    /** Its data comes from another address or machine, and has not owned the store since. */
+    MOVED,
+    /** Another member knows that the cluster is a copy. */
+    COPY,
+    /** Another member runs e2d 1.0.0 or earlier, which does not tell copies apart. */
+    OLD_MEMBER,
+    /** It started etcd on the owner's record alone, before the backups were listed. */
+    UNLISTED,
+    /** It has saved that its cluster was replaced. */
+    REPLACED,
+    /** A directory has allowed its start, but the real store may have been mounted there since. */
+    CHECKED
+  }
+
+  /**
+   * What the node knows of machines.
+   *
+   * @param address its own, as in {@link Party#machines}
+   * @param fingerprint tells its machine from one at that address in another network; may be empty
+   * @param present the clusters whose data the present nodes have, by address; empty for no data
+   * @param gone the IDs of machines that never return
+   * @param patience for how long an owner that has answered must be silent before it is restored
+   * @param boot identifies the running kernel; may be empty
+   * @param members the fingerprints of its cluster's members by address, including its own; an
+   *     empty text where the fingerprint is not known
+   */
+  public record Place(
+      String address,
+      String fingerprint,
+      Map<String, String> present,
+      Set<String> gone,
+      Duration patience,
+      String boot,
+      Map<String, String> members) {
+    /** For a node that knows no machines, such as a companion. */
+    public static final Place UNKNOWN = new Place("", "", Map.of(), Set.of(), Duration.ZERO);
+
+    /** For a node that knows neither its kernel nor other members. */
+    public Place(
+        String address,
+        String fingerprint,
+        Map<String, String> present,
+        Set<String> gone,
+        Duration patience) {
+      this(
+          address,
+          fingerprint,
+          present,
+          gone,
+          patience,
+          "",
+          address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
+    }
+  }
+
+  /**
+   * Where the cluster comes from.
+   *
+   * @param restored whether it was restored, and has stored no backup here since
+   * @param fromHere whether that was from the history of this store
+   * @param instead the cluster that it has replaced by an order; or empty
+   * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
+   *     mean nothing, because the clocks of two sites cannot be compared
+   * @param startedMillis when it started without an answer of the store, if it has not owned that
+   *     since; or 0. With {@link Mark#CHECKED}, when it last started
+   */
+  public record Past(
+      boolean restored,
+      boolean fromHere,
+      String instead,
+      long servedMillis,
+      long startedMillis,
+      Set<Mark> marks) {
+    /** For a cluster that has nothing to tell. */
+    public static final Past NONE = new Past(false, false, "", 0, 0);
+
+    /** A past without marks. */
+    public Past(
+        boolean restored, boolean fromHere, String instead, long servedMillis, long startedMillis) {
+      this(restored, fromHere, instead, servedMillis, startedMillis, Set.of());
+    }
+
+    /** The same with other facts about a restore. */
+    public Past withRestore(boolean restored, boolean fromHere, String instead) {
+      return new Past(restored, fromHere, instead, servedMillis, startedMillis, marks);
+    }
+
+    /** The same with one more mark. */
+    public Past with(Mark mark) {
+      Set<Mark> all = EnumSet.of(mark);
+      all.addAll(marks);
+      return new Past(restored, fromHere, instead, servedMillis, startedMillis, Set.copyOf(all));
+    }
+  }
+
+  /** The same with another intent. */
+  public Claimant with(Intent other) {
+    return new Claimant(party, role, other, place, past);
+  }
+
+  /** The same with another past. */
+  public Claimant with(Past other) {
+    return new Claimant(party, role, intent, place, other);
+  }
+
+  /** The same for another cluster. */
+  public Claimant with(Party other) {
+    return new Claimant(other, role, intent, place, past);
+  }
+
+  /** The same with another role. */
+  public Claimant with(Role other) {
+    return new Claimant(party, other, intent, place, past);
+  }
+
+  boolean has(Mark mark) {
+    return past.marks().contains(mark);
+  }
+
+  /** A companion knows no machines, so only its etcd's ID and history identify it. */
+  boolean knowsMachines() {
+    return !place.address().isEmpty();
+  }
+
+  /** Whether this node has saved that its cluster is a copy. */
+  boolean isKnownCopy() {
+    return knowsMachines() && party.leftTimeline() != 0;
+  }
+
+  /** The cluster as the record names it once it owns the store, when it is no longer a copy. */
+  Party asOwner() {
+    return isKnownCopy() ? party.leaving(0) : party;
+  }
+}

@@ -1,0 +1,70 @@
+package sh.crit.e2d.internal.owner;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.spi.storage.ObjectLink;
+
+/**
+ * The owner's record as a node last read it, so that the launcher can compare it without a key or a
+ * storage bundle.
+ *
+ * @param cluster the owner's ID
+ * @param content the stored bytes, {@linkplain #encode encoded}
+ * @param shared whether another member has written to this store
+ */
+public record OwnerBookmark(String cluster, ObjectLink link, String content, boolean shared) {
+
+  /**
+   * Whether a node that owns the store may bookmark this record. Whoever wants the store has to
+   * change it.
+   */
+  public static boolean fits(OwnerRecord record, Claimant me) {
+    return me.role() == Role.SERVING
+        && me.knowsMachines()
+        && new OwnerRule(record, me).hasOwnersData()
+        && !record.exchange().isOpen()
+        && !record.quorum().isOpen();
+  }
+
+  /**
+   * Whether another member has written the record, to which each node adds only its own boot ID.
+   */
+  public static boolean isShared(OwnerRecord record, Claimant me) {
+    return record.boots().keySet().stream().anyMatch(at -> !at.equals(me.place().address()));
+  }
+
+  public static String encode(byte[] stored) {
+    return Base64.getEncoder().encodeToString(stored);
+  }
+
+  /** Returns the content of the file, which is a secret. */
+  public String text() {
+    return String.join(
+        "\n",
+        cluster,
+        link.uri().toString(),
+        link.caCert().map(Path::toString).orElse(""),
+        content,
+        Boolean.toString(shared),
+        "");
+  }
+
+  /** Empty if the text is damaged. */
+  public static Optional<OwnerBookmark> parse(String text) {
+    List<String> lines = text.lines().toList();
+    try {
+      ObjectLink link =
+          new ObjectLink(
+              URI.create(lines.get(1)),
+              Optional.of(lines.get(2)).filter(file -> !file.isEmpty()).map(Path::of));
+      return Optional.of(
+          new OwnerBookmark(lines.get(0), link, lines.get(3), Boolean.parseBoolean(lines.get(4))));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package sh.crit.e2d.internal.owner;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import sh.crit.e2d.internal.owner.Claimant.Mark;
+
+/**
+ * Compares the machines in the owner's record with those that a node knows. A cluster ID is not an
+ * identity, because a clone of a disk has the same one.
+ */
+record OwnerMachines(OwnerRecord record, Claimant me) {
+  /**
+   * Whether the node's cluster runs on the owner's machines. A record that was lost names none, and
+   * the node's own memory decides then.
+   */
+  boolean areOwn() {
+    if (me.isKnownCopy()) {
+      return recordedMembers().anyMatch(this::hasRecordedFingerprint);
+    }
+    if (!canTellCopies()) {
+      return true;
+    }
+    if (record.owner().machines().isEmpty()) {
+      return !me.has(Mark.MOVED) && !me.has(Mark.COPY);
+    }
+    return recordedMembers()
+        .anyMatch(at -> hasRecordedFingerprint(at) || !record.fingerprints().containsKey(at));
+  }
+
+  boolean canTellCopies() {
+    return me.knowsMachines() && !me.has(Mark.OLD_MEMBER);
+  }
+
+  private Stream<String> recordedMembers() {
+    return record.owner().machines().keySet().stream().filter(this::isKnownMember);
+  }
+
+  private boolean hasRecordedFingerprint(String address) {
+    return record
+        .fingerprints()
+        .getOrDefault(address, "")
+        .equals(me.place().members().get(address));
+  }
+
+  /** The member list alone proves nothing, because a clone has the list of its original. */
+  private boolean isKnownMember(String address) {
+    Claimant.Place place = me.place();
+    return place.members().containsKey(address)
+        && (address.equals(place.address())
+            || !place.members().get(address).isEmpty()
+            || me.party().cluster().equals(place.present().get(address)));
+  }
+
+  /** Whether an answer may come from a member of this node's cluster that it has not identified. */
+  boolean mayBeOwnAnswer(OwnerRecord.Exchange exchange) {
+    if (!record.owner().isSame(me.party())) {
+      return false;
+    }
+    Set<String> recorded = record.owner().machines().keySet();
+    Set<String> senders =
+        exchange.answeredBy().isEmpty() ? recorded : Set.of(exchange.answeredBy());
+    return senders.stream()
+        .filter(me.place().members()::containsKey)
+        .anyMatch(at -> !isKnownMember(at) || !recorded.contains(at));
+  }
+
+  /** Whether each of the owner's machines never returns, or is back without its data. */
+  boolean areGone() {
+    return areGoneOr(this::isBackEmpty);
+  }
+
+  /** The same, apart from the machines with which this node recovers the cluster. */
+  boolean areOthersGone() {
+    Predicate<String> recovers =
+        me.role() == Claimant.Role.SERVING ? this::isKnownMember : me.place().address()::equals;
+    return areGoneOr(recovers.or(this::isBackEmpty));
+  }
+
+  private boolean areGoneOr(Predicate<String> accountedFor) {
+    Map<String, String> machines = record.owner().machines();
+    boolean sameNetwork = !mayBeOtherNetwork();
+    return !machines.isEmpty()
+        && machines.entrySet().stream()
+            .allMatch(m ->
+                me.place().gone().contains(m.getValue())
+                    || (sameNetwork && accountedFor.test(m.getKey())));
+  }
+
+  private boolean isBackEmpty(String address) {
+    String data = me.place().present().get(address);
+    String owner = record.owner().cluster();
+    return data != null && (data.isEmpty() || !(owner.isEmpty() || data.equals(owner)));
+  }
+
+  /**
+   * A copy of the owner's network has the same addresses. The same containers on another host even
+   * have the same fingerprints, but not the same kernel.
+   */
+  private boolean mayBeOtherNetwork() {
+    return (!record.fingerprints().isEmpty()
+            && differs(record.fingerprints(), me.place().fingerprint()))
+        || (!me.place().boot().isEmpty() && differs(record.boots(), me.place().boot()));
+  }
+
+  /**
+   * One empty node that sees a difference holds a restore up. So a node that is not recorded has
+   * doubts only if enough others are not recorded either.
+   */
+  private boolean differs(Map<String, String> recorded, String own) {
+    if (recorded.containsKey(me.place().address())) {
+      return !recorded.get(me.place().address()).equals(own);
+    }
+    long unknown =
+        me.place().present().keySet().stream().filter(at -> !recorded.containsKey(at)).count();
+    return unknown >= record.owner().machines().size();
+  }
+}

@@ -1,0 +1,343 @@
+package sh.crit.e2d.internal.owner;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
+import sh.crit.e2d.internal.owner.OwnerRecord.History;
+
+/**
+ * One node's part in the ownership of a store: it carries out what {@link OwnerRule} decides. It
+ * has no threads and never waits, so that the simulator can run it. One thread at a time.
+ *
+ * <p>Empty nodes ask before they choose a backup, because an owner that lives goes on storing. They
+ * claim only when their data is ready, so an owner that returns during a download keeps its store.
+ */
+public final class OwnerProtocol {
+  /** Each lost race means that another node has written the record. */
+  private static final int ATTEMPTS = 5;
+
+  /** A rival that has not asked for so long has gone. */
+  private static final Duration RIVAL = Duration.ofSeconds(90);
+
+  /** The stored term follows ordinary elections in such steps, so they never add up to a jump. */
+  private static final long TERMS = 1000;
+
+  private final LongSupplier nanos;
+  private final LongSupplier millis;
+  private final QuorumProbe probe = new QuorumProbe();
+  private OwnerInquiry inquiry = new OwnerInquiry();
+  private List<Object> subject = List.of();
+
+  /** As whom this node has asked while it served, until it owns the store itself. */
+  private Optional<Party> askedAs = Optional.empty();
+
+  private long lastQuestion = -1;
+  private long lastQuestionNanos;
+
+  /** The record in a store. */
+  public interface Ledger {
+    /** Reads the record; empty if it is missing, damaged or not authentic. */
+    Optional<OwnerRecord> read() throws E2dException;
+
+    /**
+     * Returns the history that restores use; empty if the store has no backup of a known cluster.
+     */
+    Optional<History> history() throws E2dException;
+
+    /**
+     * Replaces what was read last.
+     *
+     * @throws E2dException PRECONDITION_FAILED if somebody else has written it since
+     */
+    void write(OwnerRecord next) throws E2dException;
+  }
+
+  /** With a monotonic clock and the wall clock. */
+  public OwnerProtocol(LongSupplier nanos, LongSupplier millis) {
+    this.nanos = nanos;
+    this.millis = millis;
+  }
+
+  /** See {@link StoreOwnership#turn}. */
+  public StoreStanding turn(Ledger ledger, Claimant me) throws E2dException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return attempt(ledger, me);
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
+          probe.restart();
+          // A store that fails now and then must not keep a cluster with its data down for ever.
+          if (me.role() != Role.DOWN) {
+            inquiry.restart();
+          }
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Answers for the owner without waiting for the listing of backups. It claims nothing.
+   *
+   * @return empty unless the record is readable and names this node's cluster
+   */
+  public Optional<StoreStanding> answer(Ledger ledger, Claimant me) throws E2dException {
+    Optional<OwnerRecord> own =
+        ledger
+            .read()
+            .filter(any -> me.intent() != Intent.PROBE && me.intent() != Intent.ORDER)
+            .filter(r -> !r.owner().cluster().isEmpty() && new OwnerRule(r, me).isOwner());
+    if (own.isEmpty()) {
+      return Optional.empty();
+    }
+    OwnerRecord next = answered(own.get(), me);
+    try {
+      if (!next.equals(own.get())) {
+        writeIfAllowed(ledger, next);
+      }
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      // The other writer may have claimed the store.
+      return Optional.empty();
+    }
+    return Optional.of(standing(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
+  }
+
+  private StoreStanding attempt(Ledger ledger, Claimant me) throws E2dException {
+    long begun = nanos.getAsLong();
+    Optional<OwnerRecord> stored = ledger.read();
+    long ended = nanos.getAsLong();
+    Optional<History> found = ledger.history();
+    if (found.isEmpty()) {
+      return StoreStanding.VACANT;
+    }
+    History history = found.get();
+    OwnerRecord record = OwnerRecord.inForce(stored, history);
+    OwnerRule rule = new OwnerRule(record, me);
+    if (me.intent() == Intent.PROBE) {
+      return StoreStanding.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
+    }
+    OwnerRule.Answer answer = listen(rule, begun, ended);
+    OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry.skewMillis());
+    Optional<OwnerRecord> owned = owned(rule, ruling, history);
+    if (owned.isPresent()) {
+      if (!stored.equals(owned)) {
+        writeIfAllowed(ledger, owned.get());
+      }
+      askedAs = Optional.empty();
+      return standing(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
+    }
+    if (rule.answersForOwner() && record.exchange().isOpen()) {
+      writeIfAllowed(
+          ledger, record.with(record.exchange().withAnswer("", me.role(), millis.getAsLong())));
+    } else if (asks(rule, ruling.verdict(), stored.isPresent())
+        && inquiry.isDue(exchange(rule), ended)) {
+      askIfAllowed(ledger, rule);
+    }
+    RestoreTrace trace =
+        ruling.verdict() == Verdict.APART ? RestoreTrace.NONE : trace(rule, history);
+    return standing(ruling.verdict(), record, trace).with(ruling.finding());
+  }
+
+  /** Returns the next record if this node's cluster keeps or takes the store. */
+  private Optional<OwnerRecord> owned(OwnerRule rule, OwnerRule.Ruling ruling, History history) {
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
+    if (ruling.verdict() == Verdict.OWNER) {
+      boolean moved = !rule.isOwner();
+      return Optional.of(
+          renewed(moved ? record.withMachines(Map.of(), Map.of()) : record, history, me));
+    }
+    return ruling
+        .claim()
+        .filter(any -> me.intent() == Intent.CLAIM || me.intent() == Intent.ORDER)
+        .map(why -> record.claimedBy(me, why, millis.getAsLong(), history.timeline()));
+  }
+
+  private static Exchange exchange(OwnerRule rule) {
+    return rule.asksQuorum() ? rule.record().quorum() : rule.record().exchange();
+  }
+
+  private OwnerRule.Answer listen(OwnerRule rule, long begunNanos, long endedNanos) {
+    Exchange exchange = exchange(rule);
+    if (inquiryInto(rule).isAnsweredIn(exchange)) {
+      if (rule.isInconclusive(exchange)) {
+        inquiry.restart();
+      } else {
+        inquiry.compareClocks(exchange, millis.getAsLong());
+      }
+    } else if (rule.mayMeetOtherKey()) {
+      inquiry.noticeOverwriting(exchange, endedNanos);
+    }
+    return inquiry.read(exchange, rule, begunNanos, endedNanos);
+  }
+
+  /** What another owner has said does not count, nor what was heard before etcd went down. */
+  private OwnerInquiry inquiryInto(OwnerRule rule) {
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
+    List<Object> now =
+        List.of(
+            record.owner().cluster(),
+            record.millis(),
+            me.party().cluster(),
+            me.role(),
+            me.past().restored(),
+            rule.asksQuorum(),
+            rule.hasOwnersData() && rule.isOwner());
+    if (!now.equals(subject)) {
+      subject = now;
+      inquiry = new OwnerInquiry();
+    }
+    return inquiry;
+  }
+
+  /**
+   * A cluster that serves beside the owner asks too, because that is how the owner learns of it. A
+   * copy leaves an unreadable record to its original, which may have another key.
+   */
+  private static boolean asks(OwnerRule rule, Verdict verdict, boolean readable) {
+    Claimant me = rule.me();
+    return me.intent() != Intent.WATCH
+        && (readable || !rule.isCopy())
+        && verdict != Verdict.FREE
+        && (verdict != Verdict.APART || me.role() == Role.SERVING);
+  }
+
+  /** A cluster that has read of its successor waits for an order if it cannot ask. */
+  private void askIfAllowed(Ledger ledger, OwnerRule rule) throws E2dException {
+    try {
+      ask(ledger, rule);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.STORAGE_UNUSABLE || rule.me().role() == Role.EMPTY) {
+        throw e;
+      }
+    }
+  }
+
+  private void ask(Ledger ledger, OwnerRule rule) throws E2dException {
+    Claimant me = rule.me();
+    Exchange next = exchange(rule).withQuestion(millis.getAsLong());
+    if (me.role() == Role.SERVING && !me.party().isAmong(next.rivals())) {
+      // A rival's machines restore nothing, and this cluster may still turn out to be the owner.
+      boolean undecided =
+          !rule.isCopy() && me.party().cluster().equals(rule.record().owner().cluster());
+      next = next.withRivals(List.of(undecided ? me.party().on(Map.of()) : me.party()));
+    }
+    if (!next.equals(exchange(rule))) {
+      ledger.write(rule.asksQuorum() ? rule.record().withQuorum(next) : rule.record().with(next));
+    }
+    inquiry.asked(next.asked(), nanos.getAsLong());
+    askedAs = Optional.of(me.party()).filter(any -> me.role() == Role.SERVING);
+  }
+
+  /** Answers, forgets a rival that has gone, and names the present members. */
+  private OwnerRecord renewed(OwnerRecord record, History history, Claimant me) {
+    Exchange before = record.exchange();
+    if (before.asked() != lastQuestion) {
+      lastQuestion = before.asked();
+      lastQuestionNanos = nanos.getAsLong();
+    }
+    // The rival was this node itself if its etcd was empty for a while, and has its data back.
+    boolean alone =
+        nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
+            || askedAs.filter(former -> former.isAmong(before.rivals())).isPresent();
+    Party owner =
+        me.role() == Role.SERVING ? updated(record.owner(), me.asOwner()) : record.owner();
+    OwnerRecord next =
+        (alone ? record.withoutRivals() : record)
+            .with(owner, Math.max(record.timeline(), history.timeline()));
+    return answered(me.role() == Role.SERVING ? next.servedAt(me.place()) : next, me);
+  }
+
+  private OwnerRecord answered(OwnerRecord record, Claimant me) {
+    String address = me.place().address();
+    long now = millis.getAsLong();
+    Exchange exchange = record.exchange().withAnswer(address, me.role(), now);
+    OwnerRecord next =
+        record.with(
+            record.owner().isAmong(exchange.rivals()) ? exchange.withRivals(List.of()) : exchange);
+    return me.role() == Role.SERVING
+        ? next.withQuorum(record.quorum().withAnswer(address, me.role(), now))
+        : next;
+  }
+
+  /**
+   * The nodes of a cluster know more or less of its machines, and must not take turns in writing.
+   */
+  private static Party updated(Party stored, Party now) {
+    Map<String, String> machines =
+        new HashMap<>(now.machines().isEmpty() ? stored.machines() : now.machines());
+    machines.replaceAll(
+        (address, id) -> id.isEmpty() ? stored.machines().getOrDefault(address, "") : id);
+    boolean same =
+        stored.cluster().equals(now.cluster())
+            && stored.machines().equals(machines)
+            && (now.term() == 0 || (stored.term() != 0 && now.term() - stored.term() < TERMS));
+    return same ? stored : now.on(machines);
+  }
+
+  /**
+   * A full or read-only store stops nobody who needs no answer. The next timeline names the owner.
+   */
+  private static void writeIfAllowed(Ledger ledger, OwnerRecord next) throws E2dException {
+    try {
+      ledger.write(next);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
+        throw e;
+      }
+    }
+  }
+
+  /** A founder without data knows its cluster only by the machines in the claim. */
+  private static RestoreTrace trace(OwnerRule rule, History history) {
+    if (rule.machines().areGone()) {
+      return RestoreTrace.NONE;
+    }
+    OwnerRecord record = rule.record();
+    Claimant me = rule.me();
+    boolean claimReplaced =
+        me.role() == Role.EMPTY && record.replaced().stream().anyMatch(rule::isOnMachineOf);
+    return claimReplaced ? RestoreTrace.BEGUN : record.trace(me.party(), history);
+  }
+
+  private StoreStanding standing(Verdict verdict, OwnerRecord record, RestoreTrace trace) {
+    List<Party> rivals =
+        switch (verdict) {
+          case OWNER, TAKEN -> record.exchange().rivals();
+          case APART -> List.of(record.owner());
+          default -> List.of();
+        };
+    return new StoreStanding(
+        verdict,
+        record.owner().describe(),
+        trace,
+        record.replaced().stream()
+            .map(Party::cluster)
+            .filter(id -> !id.isEmpty())
+            .map(HexId::parse)
+            .collect(Collectors.toUnmodifiableSet()),
+        record.owner().machines().values().stream()
+            .filter(id -> !id.isEmpty())
+            .collect(Collectors.toUnmodifiableSet()),
+        inquiry.hasAsked(),
+        rivals.stream().map(Party::describe).findFirst().orElse(""));
+  }
+}

@@ -1,0 +1,282 @@
+package sh.crit.e2d.internal.owner;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant.Mark;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.OwnerRecord.Reason;
+
+/** Decides who owns a store, and whether a node's cluster may serve. It is a pure function. */
+record OwnerRule(OwnerRecord record, Claimant me) {
+  /** Lower numbers belong to backups that were written without a timeline. */
+  private static final long FIRST_TIMELINE = 2;
+
+  /** An owner lists the store before it replaces a record that it cannot read. */
+  private static final Duration TIME_TO_REWRITE = Duration.ofSeconds(90);
+
+  /** What has come of asking the owner. */
+  enum Answer {
+    PENDING,
+    ALIVE,
+    SILENT
+  }
+
+  /**
+   * The decision.
+   *
+   * @param claim why the store may be claimed; present if it is free
+   */
+  record Ruling(Verdict verdict, Optional<Reason> claim, Finding finding) {
+    static final Ruling COPY = of(Verdict.APART).with(Finding.COPY);
+
+    static Ruling of(Verdict verdict) {
+      return new Ruling(verdict, Optional.empty(), Finding.NONE);
+    }
+
+    static Ruling free(Reason why) {
+      return new Ruling(Verdict.FREE, Optional.of(why), Finding.NONE);
+    }
+
+    Ruling with(Finding other) {
+      return new Ruling(verdict, claim, other);
+    }
+  }
+
+  /**
+   * Decides.
+   *
+   * @param skewMillis how far this node's clock is ahead of the owner's; 0 if that is not known
+   */
+  Ruling decide(OwnerRecord.History history, Answer answer, long skewMillis) {
+    if (me.intent() == Claimant.Intent.ORDER) {
+      return Ruling.free(Reason.ORDER);
+    }
+    if (isOwner()) {
+      return Ruling.of(Verdict.OWNER);
+    }
+    if (isCopy()) {
+      return me.role() == Role.EMPTY ? Ruling.of(Verdict.TAKEN) : Ruling.COPY;
+    }
+    return switch (me.role()) {
+      case EMPTY -> ofEmpty(answer);
+      case DOWN -> ofDown(answer);
+      case SERVING ->
+          isFormerOwner(history) ? ofFormerOwner(history, answer, skewMillis) : ofServing(answer);
+    };
+  }
+
+  OwnerMachines machines() {
+    return new OwnerMachines(record, me);
+  }
+
+  /** Whether the record names this node's cluster. */
+  boolean isOwner() {
+    if (record.owner().cluster().isEmpty()) {
+      return isOwnClaim();
+    }
+    if (me.has(Mark.REPLACED) && record.reason() == Reason.TIMELINE) {
+      // The record that named the successor was lost before the successor's first backup.
+      return false;
+    }
+    return hasOwnersData()
+        && machines().areOwn()
+        && (!me.isKnownCopy() || me.role() == Role.SERVING);
+  }
+
+  /** A claim of empty nodes names no cluster yet, and belongs to the one that they restore. */
+  private boolean isOwnClaim() {
+    return isOnMachineOf(record.owner())
+        && !me.asOwner().isAmong(record.replaced())
+        && (me.role() != Role.SERVING || me.past().restored())
+        && (!me.isKnownCopy() || machines().areOwn());
+  }
+
+  /** Whether this is the owner or a clone of it. */
+  boolean hasOwnersData() {
+    return record.owner().isSame(me.asOwner());
+  }
+
+  boolean isCopy() {
+    return me.isKnownCopy() || me.has(Mark.COPY);
+  }
+
+  /** A recovery has given up the members without a quorum, so their answers do not count. */
+  boolean asksQuorum() {
+    return !isCopy() && me.party().isRecoveredFrom(record.owner()) && machines().areOwn();
+  }
+
+  /**
+   * Whether an answer does not show that another cluster runs. A node without a quorum may be a
+   * member that has yet to join the recovered cluster.
+   */
+  boolean isInconclusive(OwnerRecord.Exchange answer) {
+    return machines().mayBeOwnAnswer(answer)
+        || hasLostItsTime(answer)
+        || (answer.withoutQuorum()
+            && !isCopy()
+            && me.role() == Role.SERVING
+            && me.party().isRecoveredFrom(record.owner()));
+  }
+
+  /** The next question of a member with 1.0.0 drops the time that the clocks are compared by. */
+  private boolean hasLostItsTime(OwnerRecord.Exchange answer) {
+    return answer.answeredMillis() == 0
+        && answer.isOpen()
+        && me.role() == Role.SERVING
+        && isReplaced();
+  }
+
+  /**
+   * An owner with another key cannot read a question, and overwrites it with a record that this
+   * node cannot read.
+   */
+  boolean mayMeetOtherKey() {
+    return me.role() == Role.SERVING && me.has(Mark.MOVED) && record.owner().machines().isEmpty();
+  }
+
+  Duration timeToAnswer() {
+    return mayMeetOtherKey() ? TIME_TO_REWRITE : StoreOwnership.TIME_TO_ANSWER;
+  }
+
+  /**
+   * A node on an unrecorded machine may hold the owner's last data, so it answers empty nodes. It
+   * does not answer a cluster with its ID, which may be its own.
+   */
+  boolean answersForOwner() {
+    return me.role() == Role.DOWN
+        && hasOwnersData()
+        && !isCopy()
+        && !me.has(Mark.REPLACED)
+        && record.exchange().rivals().stream()
+            .noneMatch(rival -> rival.cluster().equals(me.party().cluster()));
+  }
+
+  /** The machines of a cluster that only shared the store must not return with the owner's data. */
+  private Ruling ofEmpty(Answer answer) {
+    boolean ofRival = record.exchange().rivals().stream().anyMatch(this::isOnMachineOf);
+    return ofRival && !isOnMachineOf(record.owner())
+        ? Ruling.of(Verdict.TAKEN)
+        : unlessAlive(answer, Verdict.TAKEN);
+  }
+
+  private Ruling ofDown(Answer answer) {
+    if (!isReplaced() || me.past().servedMillis() == Long.MAX_VALUE) {
+      return Ruling.of(Verdict.APART);
+    }
+    return hasSuccessorServed() ? Ruling.of(Verdict.TAKEN) : unlessAlive(answer, Verdict.TAKEN);
+  }
+
+  private boolean isReplaced() {
+    return !hasOwnersData() && record.replaced().stream().anyMatch(this::continues);
+  }
+
+  /** A recovery does not make replaced data current. A bare claim is known only by its machines. */
+  private boolean continues(Party former) {
+    Party own = me.party();
+    return former.isSame(own)
+        || (own.isRecoveredFrom(former) && !own.isRecoveredFrom(record.owner()))
+        || (isOnMachineOf(former) && !me.past().restored());
+  }
+
+  /**
+   * A cluster writes its ID into the record when it serves. The first cluster of a store is
+   * nobody's successor: it is a copy or a standby of the cluster whose data it got.
+   */
+  private boolean hasSuccessorServed() {
+    boolean first = record.reason() == Reason.TIMELINE && record.timeline() <= FIRST_TIMELINE;
+    return !first
+        && Stream.concat(
+                Stream.of(record.owner()),
+                record.replaced().stream().takeWhile(former -> !continues(former)))
+            .anyMatch(later -> !later.cluster().isEmpty());
+  }
+
+  private boolean isFormerOwner(OwnerRecord.History history) {
+    return isReplaced() || (!hasOwnersData() && me.party().isSame(history.cluster()));
+  }
+
+  /** A cluster that has served all the time is never stopped, and may get its store back. */
+  private Ruling ofFormerOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
+    long started = me.past().startedMillis();
+    long replaced =
+        record.replaced().stream()
+            .filter(this::continues)
+            .findFirst()
+            .map(record::replacedAt)
+            .orElse(record.millis());
+    boolean dated = replaced != 0;
+    boolean unchecked = started != 0 && !me.has(Mark.CHECKED);
+    boolean wasDown = dated ? started != 0 && started > replaced + skewMillis : unchecked;
+    if (wasDown && isReplaced() && hasSuccessorServed()) {
+      boolean certain = answer == Answer.ALIVE && (dated || me.has(Mark.UNLISTED));
+      return Ruling.of(Verdict.APART).with(certain ? Finding.OUTDATED : Finding.NONE);
+    }
+    boolean mayReturn =
+        (me.party().isAmong(record.mayReturn()) && !wasDown)
+            || me.party().isSame(history.cluster());
+    Ruling apart = Ruling.of(Verdict.APART);
+    Ruling ruling = mayReturn ? byAnswer(answer, apart, Ruling.free(Reason.RETURN)) : apart;
+    boolean settled = !dated || (unchecked ? answer == Answer.ALIVE : answer != Answer.PENDING);
+    boolean servedThrough = started == 0 || (!wasDown && settled);
+    return servedThrough ? ruling.with(Finding.SERVED_THROUGH) : ruling;
+  }
+
+  private Ruling ofServing(Answer answer) {
+    if (hasOwnersData()) {
+      return machines().areGone()
+          ? Ruling.of(Verdict.OWNER)
+          : byAnswer(answer, Ruling.COPY, Ruling.of(Verdict.OWNER));
+    }
+    if (me.party().isRecoveredFrom(record.owner())) {
+      return unlessCopy(
+          !machines().canTellCopies() || machines().areOthersGone(),
+          answer == Answer.SILENT && wasAnsweredByStranger() ? Answer.ALIVE : answer);
+    }
+    Claimant.Past past = me.past();
+    boolean inPlace = !past.instead().isEmpty() && past.instead().equals(record.owner().cluster());
+    if (past.restored() && inPlace) {
+      return unlessCopy(machines().areOwn() || machines().areGone(), answer);
+    }
+    // Any other cluster has other data, however long the owner is silent.
+    return past.restored() && (past.fromHere() || isOnMachineOf(record.owner()))
+        ? unlessAlive(answer, Verdict.APART)
+        : Ruling.of(Verdict.APART);
+  }
+
+  /**
+   * A node without a quorum has answered this cluster, and none of the owner's machines has joined
+   * it.
+   */
+  private boolean wasAnsweredByStranger() {
+    return !machines().areOwn()
+        && record.exchange().withoutQuorum()
+        && me.party().isAmong(record.exchange().rivals());
+  }
+
+  private static Ruling unlessCopy(boolean proven, Answer answer) {
+    return proven
+        ? Ruling.free(Reason.PROOF)
+        : byAnswer(answer, Ruling.COPY, Ruling.free(Reason.SILENCE));
+  }
+
+  private Ruling unlessAlive(Answer answer, Verdict ifAlive) {
+    return machines().areGone()
+        ? Ruling.free(Reason.PROOF)
+        : byAnswer(answer, Ruling.of(ifAlive), Ruling.free(Reason.SILENCE));
+  }
+
+  private static Ruling byAnswer(Answer answer, Ruling ifAlive, Ruling ifSilent) {
+    return switch (answer) {
+      case PENDING -> Ruling.of(Verdict.ASKING);
+      case ALIVE -> ifAlive;
+      case SILENT -> ifSilent;
+    };
+  }
+
+  boolean isOnMachineOf(Party party) {
+    return party.machines().containsKey(me.place().address());
+  }
+}

@@ -1,0 +1,37 @@
+package sh.crit.e2d.internal.owner;
+
+import java.util.function.LongSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.OwnerRecord.Exchange;
+
+/** Asks through the store whether a node's cluster has a quorum elsewhere. One thread at a time. */
+final class QuorumProbe {
+  private OwnerInquiry inquiry = new OwnerInquiry();
+
+  /** Takes a reading of the record, and returns the verdict for {@link Intent#PROBE}. */
+  Verdict turn(OwnerProtocol.Ledger ledger, OwnerRule rule, long begunNanos, LongSupplier nanos)
+      throws E2dException {
+    OwnerRecord record = rule.record();
+    if (rule.isCopy() || !record.owner().cluster().equals(rule.me().party().cluster())) {
+      return Verdict.VACANT;
+    }
+    OwnerRule.Answer answer = inquiry.read(record.quorum(), rule, begunNanos, nanos.getAsLong());
+    if (answer != OwnerRule.Answer.PENDING || rule.machines().areOthersGone()) {
+      restart();
+      return answer == OwnerRule.Answer.ALIVE ? Verdict.TAKEN : Verdict.FREE;
+    }
+    Exchange question = record.quorum().withQuestion(0);
+    if (!record.quorum().isOpen()) {
+      ledger.write(record.withQuorum(question));
+    }
+    inquiry.asked(question.asked(), nanos.getAsLong());
+    return Verdict.ASKING;
+  }
+
+  /** Makes the next turn ask a new question. */
+  void restart() {
+    inquiry = new OwnerInquiry();
+  }
+}

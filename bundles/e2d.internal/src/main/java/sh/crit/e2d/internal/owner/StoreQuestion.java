@@ -1,0 +1,33 @@
+package sh.crit.e2d.internal.owner;
+
+import java.time.Duration;
+
+/**
+ * Tells when a cluster that was asked through a store has had its time to answer. No clocks are
+ * compared, and a slow store adds to that time. One thread at a time.
+ */
+public final class StoreQuestion {
+  /** The time to answer grows by so many calls of a slow store. */
+  private static final int CALLS = 4;
+
+  private final long askedNanos;
+  private long readNanos;
+  private long slowest;
+
+  /** For a question that has been in the store since this time of a monotonic clock. */
+  public StoreQuestion(long askedNanos) {
+    this.askedNanos = askedNanos;
+    this.readNanos = askedNanos;
+  }
+
+  /** Notes a reading of the store that has found no answer. */
+  public void unanswered(long begunNanos, long endedNanos) {
+    readNanos = begunNanos;
+    slowest = Math.max(slowest, endedNanos - begunNanos);
+  }
+
+  /** Whether the last such reading began when the time was over. */
+  public boolean isSilentFor(Duration time) {
+    return readNanos - askedNanos >= time.toNanos() + CALLS * slowest;
+  }
+}

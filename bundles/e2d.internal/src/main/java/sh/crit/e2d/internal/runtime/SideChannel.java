@@ -1,0 +1,225 @@
+package sh.crit.e2d.internal.runtime;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import sh.crit.e2d.common.process.JavaInstallation;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.notice.WarningSource;
+
+/**
+ * Writes lines that the appliance can do without, such as its log, in their order and on a thread
+ * of its own. Whoever offers a line never waits for a pipe or a disk. Lines that find no room in
+ * memory or cannot be written are dropped, counted and reported.
+ *
+ * <p>Logback's asynchronous appender does not fit, because it limits lines instead of bytes, and
+ * does not count what it drops. A blocked log fails no health check, because it often hits all
+ * nodes at once.
+ *
+ * <p><b>Lifecycle.</b> It has a thread only while there is something to write, and a minute longer.
+ *
+ * <p><b>Threading.</b> Any thread.
+ *
+ * <p><b>Errors.</b> None are passed on; they become warnings.
+ *
+ * <p>The log holds up to 2 MiB of lines in memory. etcd's lines are dropped first, because they are
+ * also in etcd.log.
+ */
+public final class SideChannel implements WarningSource {
+  private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** For how long dropped lines remain a warning. */
+  private static final long REPORTED_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final Setup setup;
+  private final LongConsumer gap;
+
+  /** The first one is being written. */
+  private final Deque<Line> lines = new ArrayDeque<>();
+
+  private long bytes;
+  private boolean hasThread;
+  private long movedNanos;
+  private long dropped;
+  private long droppedNanos;
+  private long untold;
+  private String failure = "";
+
+  /**
+   * What is written, and its limits.
+   *
+   * @param name as the subject of a sentence: "the log"
+   * @param remedy what an operator can do if it is blocked or fails
+   * @param thread the name of its thread
+   * @param room how many bytes may wait in memory
+   * @param patience after how long a write counts as blocked
+   */
+  public record Setup(String name, String remedy, String thread, long room, Duration patience) {}
+
+  /** Writes one line, and may block. */
+  @FunctionalInterface
+  public interface Write {
+    /** Writes it. */
+    void run() throws IOException;
+  }
+
+  private record Line(Write write, long bytes) {}
+
+  /**
+   * Creates an empty channel.
+   *
+   * @param gap gets the number of lines that were dropped since its last call, on the channel's
+   *     thread, when writing works again
+   */
+  public SideChannel(Setup setup, LongConsumer gap) {
+    this.setup = setup;
+    this.gap = gap;
+  }
+
+  /**
+   * Returns at once.
+   *
+   * @param size about how many bytes the line holds in memory
+   */
+  public void offer(long size, Write write) {
+    offer(size, setup.room(), write);
+  }
+
+  /** Offers a line of little value, which leaves half of the room to the others. */
+  public void offerMinor(long size, Write write) {
+    offer(size, setup.room() / 2, write);
+  }
+
+  private synchronized void offer(long size, long room, Write write) {
+    if (lines.isEmpty()) {
+      movedNanos = System.nanoTime();
+    } else if (bytes + size > room) {
+      drop();
+      return;
+    }
+    lines.addLast(new Line(write, size));
+    bytes += size;
+    notifyAll();
+    if (!hasThread) {
+      startThread();
+    }
+  }
+
+  private void startThread() {
+    try {
+      Thread thread = new Thread(() -> Loop.insist(this::writeAll), setup.thread());
+      thread.setDaemon(true);
+      thread.start();
+      hasThread = true;
+    } catch (OutOfMemoryError e) {
+      // The next line tries again.
+      failure = "no thread can be started";
+    }
+  }
+
+  private void drop() {
+    dropped++;
+    untold++;
+    droppedNanos = System.nanoTime();
+  }
+
+  private void writeAll() {
+    for (Line line = next(); line != null; line = next()) {
+      String problem = attempt(line.write());
+      long missing = problem.isEmpty() ? takeGap() : 0;
+      if (missing > 0) {
+        attempt(() -> gap.accept(missing));
+      }
+      written(problem);
+    }
+  }
+
+  private static String attempt(Write write) {
+    try {
+      write.run();
+      return "";
+    } catch (IOException e) {
+      return e.getMessage() == null ? e.toString() : e.getMessage();
+    } catch (RuntimeException | Error e) {
+      return JavaInstallation.describe(e);
+    }
+  }
+
+  /** Returns null when the thread is to end. */
+  private synchronized Line next() {
+    long end = System.nanoTime() + IDLE_NANOS;
+    try {
+      while (lines.isEmpty() && end - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      // Without lines the thread ends, and the next line starts another.
+      movedNanos = System.nanoTime();
+    }
+    hasThread = !lines.isEmpty();
+    return lines.peekFirst();
+  }
+
+  /** Lines are dropped at the end of the queue, so the gap is told after those before it. */
+  private synchronized long takeGap() {
+    long missing = lines.size() == 1 ? untold : 0;
+    untold -= missing;
+    return missing;
+  }
+
+  private synchronized void written(String problem) {
+    bytes -= lines.removeFirst().bytes();
+    movedNanos = System.nanoTime();
+    failure = problem;
+    if (!problem.isEmpty()) {
+      drop();
+    }
+    notifyAll();
+  }
+
+  /** Waits until all lines are written, but no longer than the limit; returns whether they are. */
+  public synchronized boolean flush(Duration limit) {
+    long end = System.nanoTime() + limit.toNanos();
+    try {
+      while (!lines.isEmpty() && !isBlocked() && end - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return lines.isEmpty();
+  }
+
+  private boolean isBlocked() {
+    return !lines.isEmpty() && System.nanoTime() - movedNanos > setup.patience().toNanos();
+  }
+
+  /** How many lines were dropped in all. */
+  public synchronized long dropped() {
+    return dropped;
+  }
+
+  @Override
+  public synchronized List<String> warnings() {
+    boolean recent = dropped > 0 && System.nanoTime() - droppedNanos < REPORTED_NANOS;
+    List<String> parts = new ArrayList<>();
+    if (isBlocked()) {
+      parts.add(setup.name() + " is blocked");
+    } else if (recent) {
+      parts.add(
+          setup.name() + (failure.isEmpty() ? " has a gap" : " cannot be written: " + failure));
+    } else {
+      return List.of();
+    }
+    if (dropped > 0) {
+      parts.add(HumanText.count(dropped, "line was", "lines were") + " dropped");
+    }
+    parts.add(setup.remedy());
+    return List.of(String.join("; ", parts));
+  }
+}

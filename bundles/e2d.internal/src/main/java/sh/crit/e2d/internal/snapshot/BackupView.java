@@ -1,0 +1,140 @@
+package sh.crit.e2d.internal.snapshot;
+
+/**
+ * One stored backup.
+ *
+ * @param id its permanent name in its store
+ * @param url its URL, without secrets
+ * @param time when it was made, ISO-8601 in UTC
+ * @param revision etcd's revision in it, 0 if it is not known
+ * @param size bytes of the database
+ * @param storedSize bytes of the object
+ * @param sha256 of the object, in hexadecimal digits; empty if it is not known
+ * @param compression "none", "gzip" or "zstd"
+ * @param encryption "none", "sealed" (this version's format) or "e2d" (that of the Go version)
+ * @param keyId the id of the key that it is encrypted with; empty if it is not encrypted
+ * @param clusterId its cluster, in hexadecimal digits; empty if it is not known
+ * @param etcdVersion the version of the etcd that it was taken from; empty if it is not known
+ * @param verified when it was last read back and verified, ISO-8601 in UTC; empty for never
+ * @param drilled when its last restore test was, ISO-8601 in UTC; empty for never
+ * @param problem why it cannot be restored, in one line; empty if no problem is known
+ * @param node the name of the node that made it; empty if it is not known
+ * @param diverged whether its cluster did not continue the store's history, as with a clone. Such a
+ *     backup is restored only by its ID
+ */
+public record BackupView(
+    String id,
+    String url,
+    String time,
+    long revision,
+    long size,
+    long storedSize,
+    String sha256,
+    String compression,
+    String encryption,
+    String keyId,
+    String clusterId,
+    String etcdVersion,
+    String verified,
+    String drilled,
+    String problem,
+    String node,
+    boolean diverged) {
+
+  /** A backup in the store's history. */
+  public BackupView(
+      String id,
+      String url,
+      String time,
+      long revision,
+      long size,
+      long storedSize,
+      String sha256,
+      String compression,
+      String encryption,
+      String keyId,
+      String clusterId,
+      String etcdVersion,
+      String verified,
+      String drilled,
+      String problem,
+      String node) {
+    this(
+        id,
+        url,
+        time,
+        revision,
+        size,
+        storedSize,
+        sha256,
+        compression,
+        encryption,
+        keyId,
+        clusterId,
+        etcdVersion,
+        verified,
+        drilled,
+        problem,
+        node,
+        false);
+  }
+
+  /** A backup by an unknown node. */
+  public BackupView(
+      String id,
+      String url,
+      String time,
+      long revision,
+      long size,
+      long storedSize,
+      String sha256,
+      String compression,
+      String encryption,
+      String keyId,
+      String clusterId,
+      String etcdVersion,
+      String verified,
+      String drilled,
+      String problem) {
+    this(
+        id,
+        url,
+        time,
+        revision,
+        size,
+        storedSize,
+        sha256,
+        compression,
+        encryption,
+        keyId,
+        clusterId,
+        etcdVersion,
+        verified,
+        drilled,
+        problem,
+        "");
+  }
+
+  /** Names its cluster and its node, in words that can follow "the data of". */
+  public String whose() {
+    return (clusterId.isEmpty() ? "an unknown cluster" : "cluster " + clusterId)
+        + (node.isEmpty() ? "" : " (backed up by " + node + ")");
+  }
+
+  /**
+   * Says in one line whose data it is, and whether that is another cluster's.
+   *
+   * @param running the ID of the cluster that is told; empty for none
+   */
+  public String whoseFor(String running) {
+    if (diverged) {
+      return "the data is from a diverged backup of " + whose();
+    }
+    if (running.isEmpty() || clusterId.isEmpty()) {
+      return "the data is from " + whose();
+    }
+    return clusterId.equals(running)
+        ? "the data is from this " + whose()
+        : "the data is from another " + whose() + "; this cluster is " + running;
+  }
+}

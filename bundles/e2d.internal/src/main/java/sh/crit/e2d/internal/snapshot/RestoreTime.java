@@ -1,0 +1,81 @@
+package sh.crit.e2d.internal.snapshot;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The time of a restore, from which follow its revision and the age of its leases.
+ *
+ * @param millis since 1970
+ */
+public record RestoreTime(long millis) {
+
+  /** Far more revisions than a cluster can have made since its backup, as etcd's manual advises. */
+  public static final long BUMP = 1_000_000_000L;
+
+  /** What a recovery adds to Raft's term. Clients may refuse a lower one than they have seen. */
+  public static final long TERM_BUMP = 100_000;
+
+  /**
+   * How fast the revision of a restore grows with its time. It is above what ten restores by
+   * earlier versions have added, and stays exact in JSON for centuries.
+   */
+  private static final long REVISIONS_PER_MILLI = 1000;
+
+  /** A clock that is not even a second ahead of a known revision is wrong, or was then. */
+  private static final long MIN_LEAD = 1000 * REVISIONS_PER_MILLI;
+
+  /** The revisions of ten seconds. No backup is made and followed between two jumps so close. */
+  private static final long LEAST_JUMP = 10_000 * REVISIONS_PER_MILLI;
+
+  private static final long SINCE = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+
+  /** A lock of which nothing is known may have changed hands in the lost writes. */
+  private static final Duration MIN_AGE = Duration.ofMinutes(1);
+
+  private static final Duration UNKNOWN_AGE = Duration.ofHours(1);
+
+  /** The milliseconds since revisions began to follow from the time. */
+  public long elapsed() {
+    return Math.max(0, millis - SINCE);
+  }
+
+  /**
+   * Returns the revision of a restored cluster. It follows from the time, so that it is also above
+   * those of clusters which nobody remembers, as after a restore from an old copy of the store.
+   *
+   * @param highest about the highest revision that any node or store knows of
+   */
+  public long revision(long highest) {
+    return above(highest, BUMP);
+  }
+
+  /** The same for a recovery. It stays below that of a later restore that knows nothing of it. */
+  public long recoveredRevision(long highest) {
+    return above(highest, BUMP / 10);
+  }
+
+  /**
+   * Whether a recovery that may have lost writes lies between two states of a cluster. Every backup
+   * has its term, whoever made it. Where a term is unknown, and so 0, the revisions have to tell.
+   */
+  public static boolean hasJumped(long term, long revision, long laterTerm, long laterRevision) {
+    // The recovered member may have missed some elections.
+    return (term == 0 || laterTerm == 0)
+        ? laterRevision - revision >= LEAST_JUMP
+        : laterTerm - term >= TERM_BUMP / 2;
+  }
+
+  private long above(long highest, long bump) {
+    long timed = REVISIONS_PER_MILLI * elapsed();
+    return timed >= highest + MIN_LEAD ? timed : highest + bump;
+  }
+
+  /** Returns the age of a state, for its leases. */
+  public Duration age(Optional<Instant> asOf) {
+    Duration age =
+        asOf.map(time -> Duration.between(time, Instant.ofEpochMilli(millis))).orElse(UNKNOWN_AGE);
+    return age.compareTo(MIN_AGE) < 0 ? MIN_AGE : age;
+  }
+}

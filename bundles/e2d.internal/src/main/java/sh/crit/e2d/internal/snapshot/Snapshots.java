@@ -1,0 +1,312 @@
+package sh.crit.e2d.internal.snapshot;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.internal.node.CompanionView;
+
+/**
+ * Backups, for commands and monitoring. An OSGi service, registered while {@code snapshot.file} is
+ * configured.
+ *
+ * <p>Threading: any thread; every method blocks until it is done, and ends soon if its thread is
+ * interrupted. Long operations report their progress, one line at a time, on the calling thread.
+ * Errors: {@link E2dException}: NOT_FOUND for an id that is not in the store, SNAPSHOT_DAMAGED,
+ * WRONG_KEY and SNAPSHOT_UNSUPPORTED for an unusable backup, STORAGE_UNUSABLE and UNREACHABLE for
+ * the store, PRECONDITION_FAILED for operations that would cause damage.
+ */
+public interface Snapshots {
+  /** The state of backups on this node, without using the store. */
+  State state();
+
+  /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
+  default long changesRevision() {
+    return 0;
+  }
+
+  /** How far the calls of {@link #unpack} are that are under way. Never blocks. */
+  default List<RestoreView> unpacking() {
+    return List.of();
+  }
+
+  /**
+   * Tells what can be restored, how fast, and at what cost. The store and the other nodes are asked
+   * on another thread.
+   *
+   * @param age how old the last answer may be before they are asked again
+   * @param patience how long to wait for them; after that the last answer is returned
+   */
+  default BackupOutlook outlook(Duration age, Duration patience) {
+    return BackupOutlook.UNKNOWN;
+  }
+
+  /**
+   * Stores the changes that this node has recorded and still holds back, because its etcd is about
+   * to stop. Returns within a few seconds, also if that fails.
+   */
+  default void storeChanges() {}
+
+  /**
+   * Puts into the store what this node's member has beyond it, because its data is about to be
+   * lost. The local etcd must be stopped. Blocks until a restore would bring all of it back.
+   *
+   * @throws E2dException if that could not be achieved
+   */
+  default void storeRemains() throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.remains", "", "this service cannot back up a stopped member");
+  }
+
+  /** Whether backups are taken automatically, and not only on request. Never blocks. */
+  boolean isScheduled();
+
+  /** Which companion makes the backups and records the changes. Never blocks. */
+  default CompanionView recorder() {
+    return CompanionView.NO_RECORDER;
+  }
+
+  /** All backups, newest first. */
+  List<BackupView> list() throws E2dException;
+
+  /**
+   * Makes a backup now, unless nothing has changed since the newest one.
+   *
+   * @param replaceNewer whether it may replace a newest backup of another cluster or with a higher
+   *     revision, which only the operator can decide
+   */
+  BackupView make(boolean replaceNewer, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Makes a backup before an operation that may be a mistake, like {@link #make} without {@code
+   * replaceNewer}. No old backup is deleted for it, because the operation may be a restore of that
+   * one.
+   */
+  BackupView safeguard(Consumer<String> progress) throws E2dException;
+
+  /**
+   * Makes the newest state in the store hold every write that was acknowledged before this call, by
+   * a backup if the recorded changes lack some. If the cluster does not answer, the progress says
+   * so, and the store stays as it is.
+   */
+  default void catchUp(Consumer<String> progress) throws E2dException {
+    safeguard(progress);
+  }
+
+  /** Reads a backup and verifies it; for an empty id the newest one. */
+  BackupView verify(String id, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Runs a restore test: restores a backup into a temporary etcd and compares its content.
+   *
+   * @param id a backup, or {@code ID@REVISION} for a backup with later changes up to that revision;
+   *     empty for the newest backup with all later changes
+   */
+  Drill drill(String id, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Deletes the backups that retention does not keep.
+   *
+   * @param dryRun whether to delete nothing and only return the list
+   * @return the backups that were, or would be, deleted
+   */
+  List<BackupView> prune(boolean dryRun) throws E2dException;
+
+  /**
+   * Copies a backup and the later changes to another store.
+   *
+   * @param id a backup; empty for the newest state
+   * @param url a URL like {@code snapshot.file}
+   */
+  BackupView copy(String id, String url, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Restores a backup to a data directory for a single etcd. Does not affect this node.
+   *
+   * @param id a backup, or {@code ID@REVISION} for a backup with later changes up to that revision;
+   *     empty for the newest state
+   * @param at restores the state at this time, from the last backup before it and the later
+   *     changes; null for the state of the id
+   * @param to a directory that does not exist yet
+   */
+  BackupView unpack(String id, Instant at, Path to, Consumer<String> progress) throws E2dException;
+
+  /**
+   * Writes a state as a snapshot file that etcd's tools restore. Its revision is raised and marked
+   * as compacted, and the leases that have run out since are gone. Does not affect this node.
+   *
+   * @param id as for {@link #unpack}
+   * @param at a time, an age like {@code 10m} or a revision, as typed; empty for the state of the
+   *     id
+   * @param to a file that does not exist yet
+   */
+  default ExportView export(String id, String at, Path to, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups cannot be exported");
+  }
+
+  /**
+   * Exports a state, and the files that a control plane machine had then. If no saved files fit the
+   * data, the snapshot and the closest files are still written, and the result has the problems.
+   *
+   * @param directory for the files; must not exist yet
+   */
+  default ExportView exportControlPlane(
+      String id, String at, Path to, Path directory, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups have no control plane files");
+  }
+
+  /** Whether this node saves the control plane files, in one line, or empty. Never blocks. */
+  default String controlPlaneState() {
+    return "";
+  }
+
+  /**
+   * Copies the store as it was at a time into an empty one, and verifies the copy. The store has to
+   * keep old versions, and is only read. Objects that cannot be read are reported as problems. The
+   * same call resumes an incomplete copy.
+   *
+   * @param at a time, or an age like {@code 10m}, as typed
+   * @param to a URL like {@code snapshot.file}
+   */
+  default RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.rescue", to, "these backups have no old versions");
+  }
+
+  /**
+   * Tries the store, and finds out whether it keeps old versions. Returns within seconds, and a
+   * failure is a finding.
+   *
+   * @param node the name in the findings
+   */
+  default List<DoctorView.Finding> check(String node) {
+    return List.of();
+  }
+
+  /**
+   * Returns what {@link #unpack} would restore, without reading it.
+   *
+   * @param id as for {@link #unpack}
+   * @param at as for {@link #unpack}
+   */
+  Target find(String id, Instant at) throws E2dException;
+
+  /** Returns the ID of the state that this cluster had at a revision, as {@link #find} takes it. */
+  default String stateAt(long revision) throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.find", Long.toString(revision), "specify BACKUP@REVISION");
+  }
+
+  /**
+   * A state that can be restored.
+   *
+   * @param id its permanent name: that of a backup, or {@code ID@REVISION}
+   * @param revision the last revision in it; 0 if it is not known
+   * @param base the backup that it is based on
+   * @param otherStore the URL of its store; empty if that is the cluster's own
+   * @param note why it may not be the state at the wanted time, in one line; or empty
+   */
+  record Target(String id, long revision, BackupView base, String otherStore, String note) {
+    /** A state without a note. */
+    public Target(String id, long revision, BackupView base, String otherStore) {
+      this(id, revision, base, otherStore, "");
+    }
+
+    /** A state in the cluster's own store. */
+    public Target(String id, long revision, BackupView base) {
+      this(id, revision, base, "");
+    }
+  }
+
+  /**
+   * The state of backups.
+   *
+   * @param url the URL of the store
+   * @param newest the newest known backup, null for none
+   * @param problem why the last attempt failed, or that a backup is overdue, in one line; empty if
+   *     there is no problem
+   * @param nextTime when the next one is due, ISO-8601 in UTC; empty if none is
+   * @param reach up to where the changes after the newest backup are stored, in one line; empty if
+   *     this node stores none
+   * @param provenTime when the newest verified backup was made, ISO-8601 in UTC; empty for none
+   * @param currentTime the last time at which a verified backup was known to be complete. It is
+   *     later than {@code provenTime} if nothing has changed since. Empty for never
+   * @param warnings how many warnings this node has about the store and its backups
+   * @param changesOverdue that changes have not reached the store in the promised time, in one
+   *     line; empty if they do, or if this node cannot tell
+   */
+  record State(
+      String url,
+      BackupView newest,
+      String problem,
+      String nextTime,
+      String reach,
+      String provenTime,
+      String currentTime,
+      int warnings,
+      String changesOverdue) {
+    /** A state without overdue changes. */
+    public State(
+        String url,
+        BackupView newest,
+        String problem,
+        String nextTime,
+        String reach,
+        String provenTime,
+        String currentTime,
+        int warnings) {
+      this(url, newest, problem, nextTime, reach, provenTime, currentTime, warnings, "");
+    }
+
+    /** A state without warnings. */
+    public State(
+        String url,
+        BackupView newest,
+        String problem,
+        String nextTime,
+        String reach,
+        String provenTime,
+        String currentTime) {
+      this(url, newest, problem, nextTime, reach, provenTime, currentTime, 0);
+    }
+  }
+
+  /**
+   * The result of a restore test.
+   *
+   * @param backup the restored backup
+   * @param revision the revision of the restored etcd
+   * @param keys the number of its keys
+   * @param hash etcd's data hash of them, in hexadecimal digits
+   * @param compared whether number and hash were compared with those of the member, and not only
+   *     the revision
+   * @param millis how long it took
+   * @param notes what was found out about the control plane files, one line each
+   */
+  record Drill(
+      BackupView backup,
+      long revision,
+      long keys,
+      String hash,
+      boolean compared,
+      long millis,
+      List<String> notes) {
+    public Drill {
+      notes = List.copyOf(notes);
+    }
+
+    /** A result without notes. */
+    public Drill(
+        BackupView backup, long revision, long keys, String hash, boolean compared, long millis) {
+      this(backup, revision, keys, hash, compared, millis, List.of());
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package sh.crit.e2d.internal.snapshot;
+
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+
+/**
+ * Reads a cluster's backups and recorded changes as one history, without restoring anything.
+ *
+ * <p>The history is the cluster's latest timeline. Those from which it was restored or recovered
+ * come before it, as far back as no revision has two meanings. A gap separates any two of them.
+ *
+ * <p><b>Lifecycle, errors, cancellation</b> as {@link Backups}. <b>Threading.</b> Any thread may
+ * open a {@link Reading}, which one thread uses and closes.
+ */
+public interface StoredHistory {
+
+  /**
+   * Lists this node's store.
+   *
+   * @param compacted the revision up to which the member has dropped its own history. If changes
+   *     are recorded and have not reached it, this waits some seconds for them
+   */
+  Reading own(long clusterId, long compacted) throws E2dException;
+
+  /** Lists the store of a primary, and reads the cluster that a restore from it would use. */
+  Reading followed(String url) throws E2dException;
+
+  /** The history as it was listed. Changes that prove unreadable drop out of it. */
+  interface Reading extends AutoCloseable {
+
+    /** Returns the backups that are not known to be bad, in the order of their revisions. */
+    List<FullBackup> backups();
+
+    /** Returns the revisions whose changes are stored, in order. A gap lies between any two. */
+    List<Stretch> recorded();
+
+    /**
+     * Passes on consecutive revisions, each after its chunk was checked, until one is missing.
+     *
+     * @return the last one that was passed on; {@code after} if there was none
+     */
+    long changes(long after, long upTo, Receiver receiver) throws E2dException;
+
+    /** Returns when the recording node received a revision; empty if it is not recorded. */
+    Optional<Instant> time(long revision) throws E2dException;
+
+    /** Returns the last revision that was recorded by this time; 0 for none. */
+    long revisionAt(Instant time) throws E2dException;
+
+    /** Writes the database of a backup. It may be used only after this has returned. */
+    void unpack(FullBackup backup, OutputStream to, Consumer<String> progress) throws E2dException;
+
+    /** Whether the store also has backups of clusters or timelines outside this history. */
+    boolean hasOthers();
+
+    /** Returns the damage and the doubts that the reading has met so far, one line each. */
+    List<String> problems();
+
+    @Override
+    void close();
+  }
+
+  /** Receives revisions. */
+  interface Receiver {
+    void revision(EtcdChanges.Revision revision) throws E2dException;
+  }
+
+  /**
+   * A backup. Its database may have a few more revisions, and has etcd's history of that time.
+   *
+   * @param time the second in which the cluster was at that revision
+   * @param bytes the size of its database, as far as that is known
+   * @param whose its cluster and the node that made it, in words
+   */
+  record FullBackup(
+      String id, long revision, Instant time, long timeline, long bytes, String whose) {
+    /** A backup of an unknown cluster. */
+    public FullBackup(String id, long revision, Instant time, long timeline, long bytes) {
+      this(id, revision, time, timeline, bytes, "an unknown cluster");
+    }
+  }
+
+  /** The revisions after one, up to and including another. */
+  record Stretch(long after, long upTo) {}
+}

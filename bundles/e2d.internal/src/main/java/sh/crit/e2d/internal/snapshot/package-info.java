@@ -1,0 +1,2 @@
+/** Backups, and restores from them. */
+package sh.crit.e2d.internal.snapshot;

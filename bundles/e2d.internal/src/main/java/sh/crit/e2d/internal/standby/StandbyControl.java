@@ -1,0 +1,36 @@
+package sh.crit.e2d.internal.standby;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.snapshot.Backups;
+
+/**
+ * One node's part in standby clusters.
+ *
+ * <p><b>Lifecycle.</b> The cluster's role is on the disk and in etcd, so the next instance goes on
+ * where a closed one has stopped.
+ *
+ * <p><b>Threading.</b> Methods may be called from any thread.
+ */
+public interface StandbyControl extends StandbyOrders, AutoCloseable {
+  /** The local etcd, which starts read-only where the cluster's role says so. */
+  EtcdProcess process();
+
+  /** The backups to restore: those of the followed store for a standby, and otherwise its own. */
+  Backups backups(Backups own);
+
+  /** Notes the backup that this node is about to start with. */
+  void restoring(String backup, Path database, Backups.Fetched fetched) throws E2dException;
+
+  /** The cluster's part beside a standby; empty if it has none and is none. */
+  Optional<StandbyView> view();
+
+  /** Starts to follow the primary, or to watch for a takeover. */
+  void start();
+
+  /** Ends that work; etcd keeps running. */
+  @Override
+  void close();
+}

@@ -1,0 +1,369 @@
+package sh.crit.e2d.internal.owner;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Mark;
+import sh.crit.e2d.internal.owner.Claimant.Past;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
+
+/** Cluster c1 owns the store at address a, unless a test says otherwise. */
+class OwnerProtocolTest {
+  private static final long RECOVERED = 1 + RestoreTime.TERM_BUMP;
+  private static final long DAY = 86_400_000;
+
+  private final Store store = new Store();
+  private final Node original = new Node(0xc1, "a");
+  private long millis = 10 * DAY;
+
+  private static final class Store implements OwnerProtocol.Ledger {
+    Optional<OwnerRecord> record = Optional.empty();
+    OwnerRecord.History history = new OwnerRecord.History(Party.of(0xc1, 1, ""), 2, List.of());
+
+    @Override
+    public Optional<OwnerRecord> read() {
+      return record;
+    }
+
+    @Override
+    public Optional<OwnerRecord.History> history() {
+      return Optional.of(history);
+    }
+
+    @Override
+    public void write(OwnerRecord next) {
+      record = Optional.of(next);
+    }
+  }
+
+  private final class Node {
+    final long cluster;
+    final String address;
+    final Map<String, String> members = new HashMap<>();
+    final OwnerProtocol protocol = new OwnerProtocol(() -> millis * 1_000_000, this::clock);
+    String boot = "boot";
+    long term = 1;
+    long left;
+    long clockError;
+    Role role;
+    Intent intent = Intent.CLAIM;
+    Past past = Past.NONE;
+
+    Node(long cluster, String address) {
+      this.cluster = cluster;
+      this.address = address;
+      role = cluster == 0 ? Role.EMPTY : Role.SERVING;
+      members.put(address, "machine");
+    }
+
+    long clock() {
+      return millis + clockError;
+    }
+
+    Claimant claimant() {
+      Map<String, String> machines = new HashMap<>(members);
+      machines.replaceAll((at, fingerprint) -> "");
+      Party party = Party.of(cluster, term, address).on(machines).leaving(left);
+      return new Claimant(
+          party,
+          role,
+          intent,
+          new Claimant.Place(
+              address,
+              members.get(address),
+              Map.of(address, party.cluster()),
+              Set.of(),
+              Duration.ZERO,
+              boot,
+              members),
+          past);
+    }
+
+    StoreStanding turn() {
+      return assertDoesNotThrow(() -> protocol.turn(store, claimant()));
+    }
+
+    /** Asks for up to a minute, while these nodes take their turns. */
+    StoreStanding ask(Node... awake) {
+      StoreStanding standing = turn();
+      for (int i = 0; i < 60 && standing.verdict() == Verdict.ASKING; i++) {
+        millis += 1000;
+        Stream.of(awake).forEach(Node::turn);
+        standing = turn();
+      }
+      return standing;
+    }
+  }
+
+  @BeforeEach
+  void own() {
+    assertEquals(Verdict.OWNER, original.turn().verdict());
+  }
+
+  private Node successor() {
+    assertEquals(Verdict.OWNER, new Node(0, "y").ask().verdict());
+    Node next = new Node(0xc2, "y");
+    next.past = Past.NONE.withRestore(true, true, "");
+    assertEquals(Verdict.OWNER, next.turn().verdict());
+    millis += 60_000;
+    return next;
+  }
+
+  @Test
+  void aCloneAtTheSameAddressStartsAndIsKeptApart() {
+    Node clone = new Node(0xc1, "a");
+    clone.members.put("a", "another machine");
+    clone.role = Role.DOWN;
+    assertEquals(Verdict.APART, clone.turn().verdict());
+    clone.role = Role.SERVING;
+    assertEquals(Finding.COPY, clone.ask(original).finding());
+    assertEquals(Map.of("a", "machine"), store.record.orElseThrow().fingerprints());
+  }
+
+  @Test
+  void aMovedClusterDoesNotAnswerItself() {
+    Node down = new Node(0xc1, "c");
+    down.role = Role.DOWN;
+    assertEquals(Verdict.TAKEN, new Node(0, "y").ask(down).verdict());
+    assertEquals(Verdict.OWNER, new Node(0xc1, "b").ask(down).verdict());
+  }
+
+  @Test
+  void anAnswerOfAnUnheardMemberDoesNotMakeACopy() {
+    Node joined = new Node(0xc1, "b");
+    joined.members.put("a", "");
+    assertEquals(Verdict.ASKING, joined.ask(original).verdict());
+    joined.members.put("a", "machine");
+    assertEquals(Verdict.OWNER, joined.turn().verdict());
+  }
+
+  @Test
+  void aCloneThatFindsNoRecordAsks() {
+    store.record = Optional.empty();
+    Node clone = new Node(0xc1, "b");
+    clone.past = Past.NONE.with(Mark.MOVED);
+    assertEquals(Finding.COPY, clone.ask(original).finding());
+  }
+
+  @Test
+  void onlyACommandGivesAKnownCopyTheStore() {
+    Node clone = new Node(0xc1, "b");
+    clone.left = 1;
+    clone.term = RECOVERED;
+    assertEquals(Finding.COPY, clone.ask().finding());
+    assertEquals("cluster c1 (node b)", original.turn().rival());
+    clone.intent = Intent.ORDER;
+    clone.turn();
+    clone.intent = Intent.CLAIM;
+    assertEquals(Verdict.OWNER, clone.turn().verdict());
+  }
+
+  @Test
+  void aRestoreInPlaceIsProofOnlyOnTheOwnersMachines() {
+    Node clone = new Node(0xc2, "b");
+    clone.past = Past.NONE.withRestore(true, true, "c1");
+    assertEquals(Finding.COPY, clone.ask(original).finding());
+    Node restored = new Node(0xc3, "a");
+    restored.past = clone.past;
+    assertEquals(Verdict.OWNER, restored.turn().verdict());
+  }
+
+  @Test
+  void emptyNodesAskOnAnotherKernel() {
+    Node empty = new Node(0, "a");
+    empty.boot = "another host";
+    assertEquals(Verdict.TAKEN, empty.ask(original).verdict());
+    assertEquals(Verdict.OWNER, new Node(0, "a").turn().verdict());
+  }
+
+  @Test
+  void aBareClaimYieldsToTheOldCluster() {
+    new Node(0, "y").ask();
+    original.role = Role.DOWN;
+    assertEquals(Verdict.OWNER, original.ask().verdict());
+  }
+
+  @Test
+  void aSuccessorThatHasServedCountsEvenWhenItIsLost() {
+    successor();
+    original.role = Role.DOWN;
+    assertEquals(Verdict.TAKEN, original.ask().verdict());
+    new Node(0, "z").ask();
+    assertEquals(Verdict.TAKEN, original.ask().verdict());
+    store.record = Optional.empty();
+    original.past = Past.NONE.with(Mark.REPLACED);
+    assertNotEquals(Verdict.OWNER, original.ask().verdict());
+  }
+
+  @Test
+  void aCopyDoesNotReplaceItsOriginal() {
+    store.record = Optional.empty();
+    store.history =
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 2, List.of(Party.of(0xc1, 0, "")));
+    original.role = Role.DOWN;
+    assertEquals(Verdict.OWNER, original.ask().verdict());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-1, 30, OUTDATED",
+    "1, 30, OUTDATED",
+    "-1, 90, SERVED_THROUGH",
+    "1, 90, SERVED_THROUGH"
+  })
+  void aWrongClockDoesNotDecideWhichCameFirst(long daysWrong, long secondsUp, Finding expected) {
+    Node next = successor();
+    original.clockError = daysWrong * DAY;
+    original.past = new Past(false, false, "", 0, original.clock() - secondsUp * 1000);
+    assertEquals(Finding.NONE, original.turn().finding());
+    next.turn();
+    assertEquals(expected, original.turn().finding());
+  }
+
+  @Test
+  void anUndatedSuccessorStopsOnlyAStartOnTheRecordAlone() {
+    store.history =
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
+    original.past = new Past(false, false, "", 0, millis);
+    original.turn();
+    new Node(0xc2, "y").turn();
+    assertEquals(Finding.NONE, original.turn().finding());
+    original.past = original.past.with(Mark.UNLISTED);
+    assertEquals(Finding.OUTDATED, original.turn().finding());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVING, TAKEN, APART", "DOWN, FREE, OWNER"})
+  void onlyAQuorumAnswersARecovery(Role others, Verdict probed, Verdict recovered) {
+    original.members.put("b", "machine");
+    original.turn();
+    original.role = others;
+    Node alone = new Node(0xc1, "b");
+    alone.role = Role.DOWN;
+    alone.intent = Intent.PROBE;
+    assertEquals(probed, alone.ask(original).verdict());
+    assertEquals(Verdict.ASKING, alone.turn().verdict());
+    alone.role = Role.SERVING;
+    alone.intent = Intent.CLAIM;
+    alone.term = RECOVERED;
+    assertEquals(recovered, alone.ask(original).verdict());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SERVING, false, APART", "EMPTY, false, APART", "EMPTY, true, OWNER"})
+  void anAnswerWithoutAQuorumCountsUnlessItsNodeJoins(Role later, boolean joins, Verdict expected) {
+    original.role = Role.DOWN;
+    Node survivor = new Node(0xc1, "b");
+    survivor.term = RECOVERED;
+    assertEquals(Verdict.ASKING, survivor.ask(original).verdict());
+
+    original.role = later;
+    if (joins) {
+      survivor.members.put("a", "machine");
+    }
+    assertEquals(
+        expected, (later == Role.SERVING ? survivor.ask(original) : survivor.ask()).verdict());
+  }
+
+  /** The second node never sees the unreadable record, because the first one replaces it. */
+  @ParameterizedTest
+  @CsvSource({"10", "60"})
+  void anOwnerWithAnotherKeyIsNotSilent(int secondsToRewrite) {
+    List<Node> clones = List.of(new Node(0xc1, "b"), new Node(0xc1, "c"));
+    clones.forEach(node -> node.past = Past.NONE.with(Mark.MOVED));
+    for (int second = 0; second < 6 * secondsToRewrite; second++, millis += 1000) {
+      if (second % secondsToRewrite == 0) {
+        store.record = Optional.empty();
+      }
+      clones.forEach(node -> assertNotEquals(Verdict.OWNER, node.turn().verdict()));
+    }
+    clones.forEach(node -> assertEquals(Finding.COPY, node.turn().finding()));
+
+    store.record = Optional.empty();
+    clones.get(0).left = 2;
+    millis += 60_000;
+    clones.get(0).turn();
+    assertEquals(Optional.empty(), store.record);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, SERVED_THROUGH", "false, NONE"})
+  void aSilentSuccessorSettlesOnlyAStartThatTheStoreAllowed(boolean checked, Finding expected) {
+    millis += 60_000;
+    Past started = new Past(false, false, "", 0, millis);
+    successor();
+    original.intent = Intent.ASK;
+    original.past = checked ? started.with(Mark.CHECKED) : started;
+    for (int second = 0; second < 60 && original.turn().finding() == Finding.NONE; second++) {
+      millis += 1000;
+    }
+    assertEquals(expected, original.turn().finding());
+  }
+
+  @Test
+  void aLaterClaimOfTheSuccessorDoesNotHideWhenItBegan() {
+    Node next = successor();
+    original.past = new Past(false, false, "", 0, millis);
+    millis += 60_000;
+    next.term = RECOVERED;
+    assertEquals(Verdict.OWNER, next.ask().verdict());
+
+    original.turn();
+    next.turn();
+    assertEquals(Finding.OUTDATED, original.turn().finding());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, OWNER", "120, APART"})
+  void aFormerOwnerThatWasStoppedBesideItsSuccessorDoesNotReturn(
+      long secondsOff, Verdict expected) {
+    Node next = successor();
+    store.history =
+        new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
+    assertEquals(Finding.SERVED_THROUGH, original.ask(next).finding());
+    millis += secondsOff * 1000;
+    next.turn();
+
+    assertEquals(expected, new Node(0xc1, "a").ask().verdict());
+  }
+
+  @Test
+  void theOwnerAnswersWithoutAListing() throws E2dException {
+    Node clone = new Node(0xc1, "b");
+    clone.turn();
+    store.history = null;
+    assertEquals(Optional.empty(), clone.protocol.answer(store, clone.claimant()));
+    assertEquals(
+        Finding.UNLISTED,
+        original.protocol.answer(store, original.claimant()).orElseThrow().finding());
+    assertFalse(store.record.orElseThrow().exchange().isOpen());
+  }
+
+  @Test
+  void anOldAnswerWithoutAQuorumDoesNotCountForASurvivor() {
+    original.role = Role.DOWN;
+    assertEquals(Verdict.TAKEN, new Node(0, "y").ask(original).verdict());
+    Node survivor = new Node(0xc1, "b");
+    survivor.term = RECOVERED;
+    assertEquals(Verdict.OWNER, survivor.ask().verdict());
+  }
+}

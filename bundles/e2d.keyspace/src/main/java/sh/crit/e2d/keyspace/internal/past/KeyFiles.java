@@ -1,0 +1,34 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.keyspace.KeyUsage;
+import sh.crit.e2d.internal.keyspace.UsageView;
+
+/**
+ * Answers questions to a snapshot file, packed or not, or to the data of a stopped member. It needs
+ * no node, and only reads the file. A file has revisions, and no times.
+ *
+ * <p>Any thread may call, and an interrupt cancels the call. A file that is damaged or is no
+ * snapshot causes SNAPSHOT_DAMAGED or SNAPSHOT_UNSUPPORTED.
+ */
+public interface KeyFiles {
+
+  /** Like {@link KeyUsage#count}. */
+  UsageView usage(Path file, String prefix, Consumer<String> progress) throws E2dException;
+
+  /** Like {@link KeyHistory#history}. */
+  ChangesView history(Path file, KeyHistory.Question question, Consumer<String> progress)
+      throws E2dException;
+
+  /**
+   * Like {@link KeyHistory#diff}.
+   *
+   * @param later the file with the second state; empty if both are in the first
+   */
+  ChangesView diff(
+      Path file, Optional<Path> later, KeyHistory.Question question, Consumer<String> progress)
+      throws E2dException;
+}

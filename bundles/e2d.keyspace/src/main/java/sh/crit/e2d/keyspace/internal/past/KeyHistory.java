@@ -1,0 +1,38 @@
+package sh.crit.e2d.keyspace.internal.past;
+
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * Tells what was created, changed and deleted, from etcd's own history and from the store. Any
+ * thread may call, and an interrupt cancels the call.
+ */
+public interface KeyHistory {
+
+  /**
+   * Lists every change, oldest first. If there are too many, the newest are listed.
+   *
+   * @throws E2dException BAD_USAGE; NOT_FOUND for a time outside the history, with its range
+   */
+  ChangesView history(Question question, Consumer<String> progress) throws E2dException;
+
+  /** Lists the keys that differ between two states, by name. It fails like {@link #history}. */
+  ChangesView diff(Question question, Consumer<String> progress) throws E2dException;
+
+  /**
+   * What an operator has typed. What was not given is empty.
+   *
+   * @param values whether the answer includes values
+   * @param limit the most changes that are listed
+   */
+  record Question(
+      String key,
+      String prefix,
+      String namespace,
+      String resource,
+      boolean all,
+      String from,
+      String to,
+      boolean values,
+      int limit) {}
+}

@@ -1,0 +1,44 @@
+package sh.crit.e2d.recoverybundle.internal;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.snapshot.Snapshots;
+
+/**
+ * Makes recovery bundles: the newest backup with its changes, the configuration and its keys in one
+ * encrypted file. An OSGi service, registered while {@code snapshot.file} is configured.
+ *
+ * <p>Threading and errors: as {@link Snapshots}.
+ */
+public interface RecoveryBundles {
+  /**
+   * A recovery bundle that was read back.
+   *
+   * @param url where it is
+   * @param size its bytes
+   * @param time when it was made, ISO-8601 in UTC
+   * @param backup the id of the backup in it
+   * @param backupTime when that was made, ISO-8601 in UTC
+   * @param revision the revision that it reaches at least, with the changes; 0 if it is not known
+   * @param passphraseFile the file whose passphrase opens it
+   */
+  record Made(
+      String url,
+      long size,
+      String time,
+      String backup,
+      String backupTime,
+      long revision,
+      String passphraseFile) {}
+
+  /**
+   * Makes one. Nothing is overwritten, and nothing is left after a failure.
+   *
+   * @param file absolute; empty for a new object at {@code bundle.url}
+   * @param passphraseFile absolute; empty for {@code bundle.passphraseFile}
+   */
+  Made make(Optional<Path> file, Optional<Path> passphraseFile, Consumer<String> progress)
+      throws E2dException;
+}

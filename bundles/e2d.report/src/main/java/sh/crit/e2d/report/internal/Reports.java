@@ -1,0 +1,34 @@
+package sh.crit.e2d.report.internal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+
+/**
+ * Collects what somebody needs who is asked to help. An OSGi service, registered while e2d.keyspace
+ * is active.
+ *
+ * <p>Threading: any thread.
+ */
+public interface Reports {
+  /**
+   * What one node has given to a report.
+   *
+   * @param folder its folder in the archive; empty if it has given nothing
+   * @param problems what is missing and why, one line each
+   */
+  record Share(String node, String folder, List<String> problems) {
+    public Share {
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /**
+   * Asks all nodes, and writes a zip archive without secrets, keys and values. Needs no quorum.
+   * Blocks until the nodes have answered or timed out, or until its thread is interrupted.
+   *
+   * @param archive is closed at the end
+   * @return this node first, then the others by name
+   */
+  List<Share> write(OutputStream archive) throws IOException;
+}

@@ -1,0 +1,16 @@
+package sh.crit.e2d.vitals.internal.links;
+
+import sh.crit.e2d.api.service.DoctorView;
+
+/**
+ * Checks the machines of a cluster and the network between them. An OSGi service, registered while
+ * e2d.vitals is active.
+ *
+ * <p>Threading: any thread. Errors: none; a node that does not answer is a finding.
+ */
+public interface Doctor {
+  /**
+   * Has all nodes check themselves at the same time, which takes seconds. This node comes first.
+   */
+  DoctorView examine();
+}
