@@ -9,6 +9,7 @@ import sh.crit.e2d.core.internal.engine.Restorer;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** A store with one backup or none. Records what was done with it. */
 public final class BenchBackups implements Restorer {
@@ -116,5 +117,35 @@ public final class BenchBackups implements Restorer {
     if (failure.isPresent()) {
       throw failure.get();
     }
+  }
+
+  @Override
+  public long progress() {
+    return 0;
+  }
+
+  @Override
+  public Optional<RestoreView> underWay() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public Ballot withTerms(Ballot ballot) throws E2dException {
+    return ballot;
+  }
+
+  @Override
+  public List<String> newerElsewhere(List<NodeInfo> others, Known chosen) {
+    return List.of();
+  }
+
+  @Override
+  public List<String> effectsOnClients(List<NodeInfo> members) {
+    return List.of();
   }
 }

@@ -1,8 +1,10 @@
 package sh.crit.e2d.core.internal;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
@@ -35,5 +37,15 @@ record BenchDiscovery(MachineNotice notice) implements Discovery, Platform {
   @Override
   public boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) {
     return true;
+  }
+
+  @Override
+  public Duration waitingInterval() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public boolean progress(String id) throws E2dException {
+    return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
   }
 }

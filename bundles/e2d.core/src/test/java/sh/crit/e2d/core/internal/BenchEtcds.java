@@ -10,12 +10,12 @@ import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.DatabaseFile;
+import sh.crit.e2d.core.internal.stubs.EtcdClusterStub;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
 /** Answers for all etcds, as the test sets. */
-public class BenchEtcds implements EtcdCluster {
+public class BenchEtcds implements EtcdClusterStub {
   /** The reading with a quorum; if empty, reading fails. */
   public Optional<ClusterReading> reading = Optional.empty();
 

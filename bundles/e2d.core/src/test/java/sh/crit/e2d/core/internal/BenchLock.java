@@ -64,4 +64,7 @@ public final class BenchLock implements EtcdLock {
       claim = claim.filter(c -> !c.equals(words));
     }
   }
+
+  @Override
+  public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {}
 }

@@ -137,4 +137,40 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   public void replace(Path binary, String why) {
     replaced.add(binary + ": " + why);
   }
+
+  @Override
+  public void reviewFlags(BooleanSupplier serves) throws E2dException {}
+
+  @Override
+  public void checkFlags() throws E2dException {}
+
+  @Override
+  public Optional<String> refusedFlags() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Path bundled(String version) throws E2dException {
+    throw new E2dException(
+        ErrorCode.ETCD_MISSING,
+        "etcd.locate",
+        version,
+        "the bundle that runs etcd accepts only paths; specify the full path of the new etcd");
+  }
+
+  @Override
+  public List<String> checkUpgrade(Path binary) throws E2dException {
+    return List.of();
+  }
+
+  @Override
+  public void checkAdoption() throws E2dException {}
+
+  @Override
+  public List<String> adoptionPlan() throws E2dException {
+    return List.of();
+  }
+
+  @Override
+  public void confirmAdoption(List<String> plan) throws E2dException {}
 }

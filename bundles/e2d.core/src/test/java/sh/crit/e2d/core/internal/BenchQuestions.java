@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
-import sh.crit.e2d.internal.gossip.Questions;
 
 /** Replies from a table. Other questions are unknown, as to an earlier version. */
-public final class BenchQuestions implements Questions {
+public final class BenchQuestions implements QuestionsStub {
   /** The answer of each node to each question, by {@code node topic text}. */
   public final Map<String, String> answers = new HashMap<>();
 

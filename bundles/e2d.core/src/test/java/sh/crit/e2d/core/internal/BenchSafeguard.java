@@ -32,4 +32,7 @@ public final class BenchSafeguard implements PreChangeBackup {
     }
     return new Made("b" + made, revision++);
   }
+
+  @Override
+  public void storeRemains() throws E2dException {}
 }

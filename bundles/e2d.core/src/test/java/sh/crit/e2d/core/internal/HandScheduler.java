@@ -97,4 +97,9 @@ public final class HandScheduler implements Scheduler, OrderWait {
     duringPause.run();
     run();
   }
+
+  @Override
+  public <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
+    call(name, work, then);
+  }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
@@ -47,6 +48,7 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.node.DiscoveryView;
@@ -374,6 +376,30 @@ public final class OrderBench {
     public EtcdProcess.Subscription onChange(Runnable listener) {
       return () -> {};
     }
+
+    @Override
+    public void abort() throws E2dException {
+      stop(Duration.ZERO);
+    }
+
+    @Override
+    public boolean isReadOnly() {
+      return false;
+    }
+
+    @Override
+    public void admitClients(BooleanSupplier admitted) {}
+
+    @Override
+    public void permitRestart(RestartPermit permit) throws E2dException {}
+
+    @Override
+    public int configurationStamp() {
+      return 0;
+    }
+
+    @Override
+    public void forbidRestart() throws E2dException {}
   }
 
   private final class Disk implements DataDirectory {
@@ -391,6 +417,16 @@ public final class OrderBench {
     public Path moveAside(String reason) {
       onDisk = DataDescriptor.absent();
       return Path.of(reason);
+    }
+
+    @Override
+    public Optional<String> makeRoom() {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean copyWouldEvict(long bytes) {
+      return false;
     }
   }
 
@@ -418,6 +454,21 @@ public final class OrderBench {
     @Override
     public Gossip.Subscription onChange(Runnable listener) {
       return () -> {};
+    }
+
+    @Override
+    public Optional<NodeInfo> published() {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<HostPort> currentSeeds() {
+      return List.of();
+    }
+
+    @Override
+    public boolean isOnLoopback() {
+      return false;
     }
   }
 

@@ -50,13 +50,8 @@ public interface SnapshotCipher {
   /**
    * Encrypts like {@link #seal}, and pads the object so that it reveals the size of its content
    * only roughly. This is meant for compressed content, whose size depends on what it says.
-   *
-   * @throws IOException also if this implementation cannot pad
    */
-  default FinishingOutputStream sealPadded(Path caKey, OutputStream to)
-      throws E2dException, IOException {
-    throw new IOException("the installed cipher cannot pad; remove snapshot.compressEncrypted");
-  }
+  FinishingOutputStream sealPadded(Path caKey, OutputStream to) throws E2dException, IOException;
 
   /**
    * Encrypts into {@link SealFormat#E2D}, for readers that know no other format. Writing more or

@@ -27,14 +27,10 @@ public interface Gossip {
   void seeds(List<HostPort> addresses);
 
   /** What {@link #publish} was given last; empty before that, or if the provider does not tell. */
-  default Optional<NodeInfo> published() {
-    return Optional.empty();
-  }
+  Optional<NodeInfo> published();
 
   /** What {@link #seeds} was given last; empty before that, or if the provider does not tell. */
-  default List<HostPort> currentSeeds() {
-    return List.of();
-  }
+  List<HostPort> currentSeeds();
 
   /** The last message of every peer since the start, also of those that are silent now. */
   List<PeerSighting> sightings();
@@ -43,9 +39,7 @@ public interface Gossip {
   State state();
 
   /** Whether it listens only on loopback, so that no other machine can reach it. */
-  default boolean isOnLoopback() {
-    return false;
-  }
+  boolean isOnLoopback();
 
   /** Calls a listener when more than the time of a sighting has changed. */
   Subscription onChange(Runnable listener);

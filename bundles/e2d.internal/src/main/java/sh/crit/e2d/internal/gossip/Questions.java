@@ -49,17 +49,13 @@ public interface Questions {
    * Registers a responder for many questions that are answered quickly, for example for parts of a
    * file. Up to some hundred of them are queued, without delaying other topics.
    */
-  default Gossip.Subscription answerInTurn(String topic, Asker asker, Responder responder) {
-    return answer(topic, asker, responder);
-  }
+  Gossip.Subscription answerInTurn(String topic, Asker asker, Responder responder);
 
   /**
    * Registers a responder as {@link #answerInTurn} does, whose answers are sent as they are instead
    * of as text. Providers that cannot do that leave the topic unknown.
    */
-  default Gossip.Subscription answerWithBytes(String topic, Asker asker, BytesResponder responder) {
-    return () -> {};
-  }
+  Gossip.Subscription answerWithBytes(String topic, Asker asker, BytesResponder responder);
 
   /** Who may ask questions of a topic. */
   enum Asker {

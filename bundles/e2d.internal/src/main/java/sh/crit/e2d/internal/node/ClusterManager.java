@@ -1,19 +1,7 @@
 package sh.crit.e2d.internal.node;
 
-import java.util.List;
-
 /**
- * The appliance of a node that manages its cluster: it finds peers, decides on steps and takes all
- * orders. A companion only observes, so it does not register this service.
+ * Marks the service of a node that manages its cluster: it finds peers, decides on steps and
+ * accepts all commands. A companion only observes, so it does not register this service.
  */
-public interface ClusterManager extends NodeService {
-
-  @Override
-  DiscoveryView discover();
-
-  @Override
-  PlanView plan();
-
-  @Override
-  List<ExplanationView> explain(int limit);
-}
+public interface ClusterManager extends NodeService {}

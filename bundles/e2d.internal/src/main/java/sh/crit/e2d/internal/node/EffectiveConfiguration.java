@@ -56,15 +56,11 @@ public interface EffectiveConfiguration {
   }
 
   /** The configuration in force; empty if there is none, or if the provider does not tell. */
-  default Optional<Disclosure> disclose() {
-    return Optional.empty();
-  }
+  Optional<Disclosure> disclose();
 
   /**
    * The content of the file with which the node runs, which has no bytes if there is no file. It is
    * absent while a restart would bring other settings into force. It never blocks.
    */
-  default Optional<byte[]> fileInForce() {
-    return Optional.empty();
-  }
+  Optional<byte[]> fileInForce();
 }

@@ -24,7 +24,5 @@ public interface Monitoring {
   List<DeliveryView> testAlert() throws E2dException;
 
   /** The metrics of this node in Prometheus' text format, whether or not they are served. */
-  default String metrics() {
-    return "";
-  }
+  String metrics();
 }

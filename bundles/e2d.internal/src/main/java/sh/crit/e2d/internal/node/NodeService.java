@@ -44,25 +44,19 @@ public interface NodeService extends Appliance {
    * The state of this node for probes, which must not wait for any etcd. It may lack the members,
    * the alarms, the standby and some warnings.
    */
-  default NodeStatusView localStatus() {
-    return nodeStatus();
-  }
+  NodeStatusView localStatus();
 
   /**
    * Calls discovery now; blocks until the provider has answered, at most 20 seconds. Only a {@link
    * ClusterManager} finds any peers.
    */
-  default DiscoveryView discover() {
-    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
-  }
+  DiscoveryView discover();
 
   /**
    * Returns what the node would do next, without doing it. Only a {@link ClusterManager} has any
    * steps.
    */
-  default PlanView plan() {
-    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
-  }
+  PlanView plan();
 
   /**
    * The last decisions that changed anything, newest first. Only a {@link ClusterManager} makes
@@ -70,9 +64,7 @@ public interface NodeService extends Appliance {
    *
    * @param limit the maximum number, at least 1
    */
-  default List<ExplanationView> explain(int limit) {
-    return List.of();
-  }
+  List<ExplanationView> explain(int limit);
 
   /** Checks this node and its view of the cluster now. */
   HealthChecksView healthChecks();
@@ -83,32 +75,22 @@ public interface NodeService extends Appliance {
   }
 
   /** Whether somebody else runs the cluster, and this node only looks after it. Never blocks. */
-  default boolean isCompanion() {
-    return false;
-  }
+  boolean isCompanion();
 
   /** The ailments as in {@link #nodeStatus}, from what is known already. Never blocks. */
-  default List<Ailment> ailments() {
-    return List.of();
-  }
+  List<Ailment> ailments();
 
   /** The restores that are under way on this node, that of the cluster first. Never blocks. */
-  default List<RestoreView> restores() {
-    return List.of();
-  }
+  List<RestoreView> restores();
 
   /** What this node has last measured. Never blocks. */
-  default Vitals vitals() {
-    return Vitals.NONE;
-  }
+  Vitals vitals();
 
   /**
    * The space in the database of this node's etcd, as of the last check some seconds ago; empty if
    * it is not known.
    */
-  default Optional<SpaceView> space() {
-    return Optional.empty();
-  }
+  Optional<SpaceView> space();
 
   /** Like {@link #order(Order, Consumer)}, without progress. */
   default OrderView order(Order order) throws E2dException {
@@ -128,9 +110,7 @@ public interface NodeService extends Appliance {
   OrderView order(Order order, Consumer<String> progress) throws E2dException;
 
   /** The last orders that this node began to carry out since its core started, newest first. */
-  default List<PastOrderView> pastOrders() {
-    return List.of();
-  }
+  List<PastOrderView> pastOrders();
 
   /**
    * Lists the other nodes that have backups newer than this one in stores that this node does not
@@ -139,9 +119,7 @@ public interface NodeService extends Appliance {
    * @param backup the ID of a backup
    * @throws E2dException NOT_FOUND if there is no such backup
    */
-  default List<String> newerBackups(String backup) throws E2dException {
-    return List.of();
-  }
+  List<String> newerBackups(String backup) throws E2dException;
 
   /**
    * Stops etcd, then returns; after that the appliance shuts down.

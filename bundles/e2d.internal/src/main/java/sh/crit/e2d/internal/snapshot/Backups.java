@@ -31,17 +31,13 @@ public interface Backups {
   Optional<Offer> newest() throws E2dException;
 
   /** The same, and tells how far the check of the changes is. */
-  default Optional<Offer> newest(RestoreMeter progress) throws E2dException {
-    return newest();
-  }
+  Optional<Offer> newest(RestoreMeter progress) throws E2dException;
 
   /**
    * A number that changes while {@link #newest} makes progress, which takes as long as there are
    * changes to check. Returns at once.
    */
-  default long progress() {
-    return 0;
-  }
+  long progress();
 
   /**
    * The ID of the backup that {@link #newest} last refused to offer without an operator's order,
@@ -49,24 +45,20 @@ public interface Backups {
    * state that works of a backup whose changes cannot all be applied. Or the state that waits for a
    * {@link #choice}.
    */
-  default Optional<String> withheld() {
-    return Optional.empty();
-  }
+  Optional<String> withheld();
 
   /**
    * The choice that the operator was last given, as when the newest keys can be had only with
    * former users. While it is required and not made, {@link #newest} fails with its words. {@link
    * #release} makes it, with any state in the store. Returns at once.
    */
-  default Optional<BackupState.Choice> choice() {
-    return Optional.empty();
-  }
+  Optional<BackupState.Choice> choice();
 
   /**
    * Lets {@link #newest} offer what was {@link #withheld}, or an earlier state of that backup, and
    * lets {@link #fetch} read it, until this service ends.
    */
-  default void release(String id) {}
+  void release(String id);
 
   /**
    * Fetches, unpacks and verifies a whole backup. After that this node does not delete it for a
@@ -78,26 +70,19 @@ public interface Backups {
   Fetched fetch(String id, Path to) throws E2dException;
 
   /** The same, and tells how far it is. */
-  default Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
-    return fetch(id, to);
-  }
+  Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**
    * The same, with all leases and old revisions of the changes, as earlier versions of e2d fetch
    * it.
    */
-  default Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
-    return fetch(id, to, progress);
-  }
+  Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**
    * The same, where a lease whose ID was used again keeps its first time to live, as it does with
    * earlier versions of e2d that do not fetch everything.
    */
-  default Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress)
-      throws E2dException {
-    return fetch(id, to, progress);
-  }
+  Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**
    * Tells what the store knows of a state, for the terms of its restore.
@@ -108,24 +93,16 @@ public interface Backups {
    *     purpose
    * @return empty if the provider cannot tell
    */
-  default Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
-    return Optional.empty();
-  }
+  Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException;
 
   /** Whether etcd's users or roles are known to have changed after a state. */
-  default boolean hasFormerUsers(String id) throws E2dException {
-    return false;
-  }
+  boolean hasFormerUsers(String id) throws E2dException;
 
   /** Returns what the store knows of the locks of a cluster. */
-  default LastSessions lastSessions(long clusterId) throws E2dException {
-    return LastSessions.NONE;
-  }
+  LastSessions lastSessions(long clusterId) throws E2dException;
 
   /** Returns about the highest revision that any cluster of this store is known to have reached. */
-  default long highestRevision() throws E2dException {
-    return 0;
-  }
+  long highestRevision() throws E2dException;
 
   /**
    * Tells whether a cluster was restored from this store since it made its last backup. Reads only
@@ -133,21 +110,17 @@ public interface Backups {
    *
    * @param revision that the cluster has reached
    */
-  default RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
-    return RestoreTrace.NONE;
-  }
+  RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException;
 
   /** Makes {@link #highestRevision} know of a revision, even if no backup will ever have it. */
-  default void noteRevision(long revision) throws E2dException {}
+  void noteRevision(long revision) throws E2dException;
 
   /**
    * Tells which etcd the cluster ran when it was last backed up. Reads only the catalog.
    *
    * @param id the state that is restored, which may be older
    */
-  default Optional<LastEtcd> lastEtcd(String id) throws E2dException {
-    return Optional.empty();
-  }
+  Optional<LastEtcd> lastEtcd(String id) throws E2dException;
 
   /**
    * The etcd from which a cluster was last backed up.
@@ -181,9 +154,7 @@ public interface Backups {
    *
    * @param id as for {@link #fetch}
    */
-  default long bytes(String id) throws E2dException {
-    return 0;
-  }
+  long bytes(String id) throws E2dException;
 
   /**
    * Excludes a backup from now on, because its content turned out to be unusable.

@@ -40,9 +40,7 @@ public interface Replication {
   History history(String url, String backup) throws E2dException;
 
   /** Raft's term at a backup, or at the one that a state follows; 0 if it is unknown. */
-  default long term(String url, String backup) throws E2dException {
-    return 0;
-  }
+  long term(String url, String backup) throws E2dException;
 
   /** The version of this member's users and roles, which each change raises; 0 if it is unknown. */
   long ownUsers();
@@ -104,6 +102,6 @@ public interface Replication {
      *
      * @throws E2dException COMPACTED if a backup has later revisions, whose changes may yet arrive
      */
-    default void requireComplete() throws E2dException {}
+    void requireComplete() throws E2dException;
   }
 }

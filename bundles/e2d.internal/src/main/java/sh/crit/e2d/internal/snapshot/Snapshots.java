@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.internal.node.CompanionView;
 
@@ -25,14 +24,10 @@ public interface Snapshots {
   State state();
 
   /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
-  default long changesRevision() {
-    return 0;
-  }
+  long changesRevision();
 
   /** How far the calls of {@link #unpack} are that are under way. Never blocks. */
-  default List<RestoreView> unpacking() {
-    return List.of();
-  }
+  List<RestoreView> unpacking();
 
   /**
    * Tells what can be restored, how fast, and at what cost. The store and the other nodes are asked
@@ -41,15 +36,13 @@ public interface Snapshots {
    * @param age how old the last answer may be before they are asked again
    * @param patience how long to wait for them; after that the last answer is returned
    */
-  default BackupOutlook outlook(Duration age, Duration patience) {
-    return BackupOutlook.UNKNOWN;
-  }
+  BackupOutlook outlook(Duration age, Duration patience);
 
   /**
    * Stores the changes that this node has recorded and still holds back, because its etcd is about
    * to stop. Returns within a few seconds, also if that fails.
    */
-  default void storeChanges() {}
+  void storeChanges();
 
   /**
    * Puts into the store what this node's member has beyond it, because its data is about to be
@@ -57,18 +50,13 @@ public interface Snapshots {
    *
    * @throws E2dException if that could not be achieved
    */
-  default void storeRemains() throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "snapshot.remains", "", "this service cannot back up a stopped member");
-  }
+  void storeRemains() throws E2dException;
 
   /** Whether backups are taken automatically, and not only on request. Never blocks. */
   boolean isScheduled();
 
   /** Which companion makes the backups and records the changes. Never blocks. */
-  default CompanionView recorder() {
-    return CompanionView.NO_RECORDER;
-  }
+  CompanionView recorder();
 
   /** All backups, newest first. */
   List<BackupView> list() throws E2dException;
@@ -93,9 +81,7 @@ public interface Snapshots {
    * a backup if the recorded changes lack some. If the cluster does not answer, the progress says
    * so, and the store stays as it is.
    */
-  default void catchUp(Consumer<String> progress) throws E2dException {
-    safeguard(progress);
-  }
+  void catchUp(Consumer<String> progress) throws E2dException;
 
   /** Reads a backup and verifies it; for an empty id the newest one. */
   BackupView verify(String id, Consumer<String> progress) throws E2dException;
@@ -144,11 +130,7 @@ public interface Snapshots {
    *     id
    * @param to a file that does not exist yet
    */
-  default ExportView export(String id, String at, Path to, Consumer<String> progress)
-      throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "snapshot.export", id, "these backups cannot be exported");
-  }
+  ExportView export(String id, String at, Path to, Consumer<String> progress) throws E2dException;
 
   /**
    * Exports a state, and the files that a control plane machine had then. If no saved files fit the
@@ -156,17 +138,11 @@ public interface Snapshots {
    *
    * @param directory for the files; must not exist yet
    */
-  default ExportView exportControlPlane(
-      String id, String at, Path to, Path directory, Consumer<String> progress)
-      throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "snapshot.export", id, "these backups have no control plane files");
-  }
+  ExportView exportControlPlane(
+      String id, String at, Path to, Path directory, Consumer<String> progress) throws E2dException;
 
   /** Whether this node saves the control plane files, in one line, or empty. Never blocks. */
-  default String controlPlaneState() {
-    return "";
-  }
+  String controlPlaneState();
 
   /**
    * Copies the store as it was at a time into an empty one, and verifies the copy. The store has to
@@ -176,10 +152,7 @@ public interface Snapshots {
    * @param at a time, or an age like {@code 10m}, as typed
    * @param to a URL like {@code snapshot.file}
    */
-  default RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "snapshot.rescue", to, "these backups have no old versions");
-  }
+  RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException;
 
   /**
    * Tries the store, and finds out whether it keeps old versions. Returns within seconds, and a
@@ -187,9 +160,7 @@ public interface Snapshots {
    *
    * @param node the name in the findings
    */
-  default List<DoctorView.Finding> check(String node) {
-    return List.of();
-  }
+  List<DoctorView.Finding> check(String node);
 
   /**
    * Returns what {@link #unpack} would restore, without reading it.
@@ -200,10 +171,7 @@ public interface Snapshots {
   Target find(String id, Instant at) throws E2dException;
 
   /** Returns the ID of the state that this cluster had at a revision, as {@link #find} takes it. */
-  default String stateAt(long revision) throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "snapshot.find", Long.toString(revision), "specify BACKUP@REVISION");
-  }
+  String stateAt(long revision) throws E2dException;
 
   /**
    * A state that can be restored.

@@ -13,6 +13,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.Position;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
 
 /** A node's calls of the model of its cluster. */
 record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements EtcdStandby {
@@ -98,6 +99,11 @@ record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements E
 
       @Override
       public void dropUnusedLeases(State read) {}
+
+      @Override
+      public boolean hasBegunNext() throws E2dException {
+        return false;
+      }
     };
   }
 
@@ -130,4 +136,8 @@ record SimCalls(SimRegion region, SimMachine machine, SimLife life) implements E
   public long revision(Path database) {
     return Long.parseLong(database.toString());
   }
+
+  @Override
+  public void releaseLocks(String endpoint, State read, LastSessions sessions)
+      throws E2dException {}
 }

@@ -8,12 +8,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.order.PreparedOrder;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.internal.snapshot.Replication.History;
 import sh.crit.e2d.internal.snapshot.Replication.Note;
+import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
@@ -164,6 +168,84 @@ final class SimLife implements StandbyNode, Replication {
       @Override
       public void reject(String id, String reason) {
         throw new AssertionError("no backup is damaged");
+      }
+
+      @Override
+      public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
+        return newest();
+      }
+
+      @Override
+      public long progress() {
+        return 0;
+      }
+
+      @Override
+      public Optional<String> withheld() {
+        return Optional.empty();
+      }
+
+      @Override
+      public Optional<BackupState.Choice> choice() {
+        return Optional.empty();
+      }
+
+      @Override
+      public void release(String id) {}
+
+      @Override
+      public Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException {
+        return fetch(id, to);
+      }
+
+      @Override
+      public Fetched fetchEverything(String id, Path to, RestoreMeter progress)
+          throws E2dException {
+        return fetch(id, to, progress);
+      }
+
+      @Override
+      public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress)
+          throws E2dException {
+        return fetch(id, to, progress);
+      }
+
+      @Override
+      public Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+        return Optional.empty();
+      }
+
+      @Override
+      public boolean hasFormerUsers(String id) throws E2dException {
+        return false;
+      }
+
+      @Override
+      public LastSessions lastSessions(long clusterId) throws E2dException {
+        return LastSessions.NONE;
+      }
+
+      @Override
+      public long highestRevision() throws E2dException {
+        return 0;
+      }
+
+      @Override
+      public RestoreTrace restoreTrace(long clusterId, long revision) throws E2dException {
+        return RestoreTrace.NONE;
+      }
+
+      @Override
+      public void noteRevision(long revision) throws E2dException {}
+
+      @Override
+      public Optional<LastEtcd> lastEtcd(String id) throws E2dException {
+        return Optional.empty();
+      }
+
+      @Override
+      public long bytes(String id) throws E2dException {
+        return 0;
       }
     };
   }

@@ -385,4 +385,24 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public void shutdown() {
     throw new UnsupportedOperationException();
   }
+
+  @Override
+  public Reaction reaction(String endpoint, Duration deadline) {
+    return Reaction.UNKNOWN;
+  }
+
+  @Override
+  public Reaction lastingReaction(String endpoint, Duration deadline) {
+    return reaction(endpoint, deadline);
+  }
+
+  @Override
+  public boolean isCompanion() {
+    return false;
+  }
+
+  @Override
+  public List<String> newerBackups(String backup) throws E2dException {
+    return List.of();
+  }
 }

@@ -9,8 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.BackupView;
+import sh.crit.e2d.internal.snapshot.ExportView;
+import sh.crit.e2d.internal.snapshot.RescueView;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Backups that a test sets. What the node remembers and what the store has may differ. */
@@ -106,5 +111,71 @@ public final class FakeStore implements Snapshots {
   @Override
   public Target find(String id, Instant at) {
     throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public long changesRevision() {
+    return 0;
+  }
+
+  @Override
+  public List<RestoreView> unpacking() {
+    return List.of();
+  }
+
+  @Override
+  public void storeChanges() {}
+
+  @Override
+  public void storeRemains() throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.remains", "", "this service cannot back up a stopped member");
+  }
+
+  @Override
+  public CompanionView recorder() {
+    return CompanionView.NO_RECORDER;
+  }
+
+  @Override
+  public void catchUp(Consumer<String> progress) throws E2dException {
+    safeguard(progress);
+  }
+
+  @Override
+  public ExportView export(String id, String at, Path to, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups cannot be exported");
+  }
+
+  @Override
+  public ExportView exportControlPlane(
+      String id, String at, Path to, Path directory, Consumer<String> progress)
+      throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.export", id, "these backups have no control plane files");
+  }
+
+  @Override
+  public String controlPlaneState() {
+    return "";
+  }
+
+  @Override
+  public RescueView rescue(String at, String to, Consumer<String> progress) throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.rescue", to, "these backups have no old versions");
+  }
+
+  @Override
+  public List<DoctorView.Finding> check(String node) {
+    return List.of();
+  }
+
+  @Override
+  public String stateAt(long revision) throws E2dException {
+    throw new E2dException(
+        ErrorCode.FAILED, "snapshot.find", Long.toString(revision), "specify BACKUP@REVISION");
   }
 }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.shell.internal;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,14 +10,19 @@ import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
+import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.internal.order.Order;
 import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
 public final class FakeAppliance implements ClusterManager {
@@ -97,5 +103,40 @@ public final class FakeAppliance implements ClusterManager {
   @Override
   public void shutdown() {
     shutdowns.incrementAndGet();
+  }
+
+  @Override
+  public NodeStatusView localStatus() {
+    return nodeStatus();
+  }
+
+  @Override
+  public boolean isCompanion() {
+    return false;
+  }
+
+  @Override
+  public List<Ailment> ailments() {
+    return List.of();
+  }
+
+  @Override
+  public List<RestoreView> restores() {
+    return List.of();
+  }
+
+  @Override
+  public Vitals vitals() {
+    return Vitals.NONE;
+  }
+
+  @Override
+  public Optional<SpaceView> space() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<PastOrderView> pastOrders() {
+    return List.of();
   }
 }

@@ -203,5 +203,20 @@ class BrokenBrainSimTest {
       host.disk().delete();
       return Path.of("nowhere");
     }
+
+    @Override
+    public boolean isUnused() {
+      return false;
+    }
+
+    @Override
+    public Optional<String> makeRoom() {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean copyWouldEvict(long bytes) {
+      return false;
+    }
   }
 }

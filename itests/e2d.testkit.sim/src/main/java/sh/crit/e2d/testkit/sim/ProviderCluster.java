@@ -143,5 +143,10 @@ public final class ProviderCluster {
     public boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) throws E2dException {
       return provider.lifecycle(query, id, readiness);
     }
+
+    @Override
+    public boolean progress(String id) throws E2dException {
+      return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
+    }
   }
 }

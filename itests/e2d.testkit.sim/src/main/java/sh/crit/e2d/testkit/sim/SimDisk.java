@@ -231,4 +231,19 @@ final class SimDisk implements DataDirectory, StateStore {
     diskContent.state = state;
     take();
   }
+
+  @Override
+  public boolean isUnused() {
+    return false;
+  }
+
+  @Override
+  public Optional<String> makeRoom() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean copyWouldEvict(long bytes) {
+    return false;
+  }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -163,5 +164,20 @@ final class SimGossip implements Gossip {
   public Subscription onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
+  }
+
+  @Override
+  public Optional<NodeInfo> published() {
+    return Optional.empty();
+  }
+
+  @Override
+  public List<HostPort> currentSeeds() {
+    return List.of();
+  }
+
+  @Override
+  public boolean isOnLoopback() {
+    return false;
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
@@ -85,4 +86,12 @@ final class SimLock implements EtcdLock {
       }
     }
   }
+
+  @Override
+  public Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
+    return Optional.empty();
+  }
+
+  @Override
+  public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {}
 }

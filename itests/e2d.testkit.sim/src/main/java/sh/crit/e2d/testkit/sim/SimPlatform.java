@@ -8,6 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 
 /** The platform as one machine of a group reaches it. */
@@ -40,5 +41,10 @@ record SimPlatform(MachineGroup group, GroupMachine own, Variant variant) implem
   @Override
   public Duration waitingInterval() {
     return Duration.ofSeconds(group.plan().seed() % 7 == 2 ? 24 : 5);
+  }
+
+  @Override
+  public boolean progress(String id) throws E2dException {
+    return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
   }
 }

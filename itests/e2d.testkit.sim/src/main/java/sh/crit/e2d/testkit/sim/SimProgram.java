@@ -2,6 +2,12 @@ package sh.crit.e2d.testkit.sim;
 
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** The only version of etcd in a simulation. */
@@ -62,4 +68,59 @@ final class SimProgram implements EtcdProgram {
   public void replace(Path binary, String why) {
     throw new UnsupportedOperationException("nobody upgrades a simulated etcd");
   }
+
+  @Override
+  public void reviewFlags(BooleanSupplier serves) throws E2dException {}
+
+  @Override
+  public void checkFlags() throws E2dException {}
+
+  @Override
+  public Optional<String> refusedFlags() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Path bundled(String version) throws E2dException {
+    throw new E2dException(
+        ErrorCode.ETCD_MISSING,
+        "etcd.locate",
+        version,
+        "the bundle that runs etcd accepts only paths; specify the full path of the new etcd");
+  }
+
+  @Override
+  public String versionToJoin(String clusterVersion) throws E2dException {
+    return nextVersion();
+  }
+
+  @Override
+  public List<String> checkUpgrade(Path binary) throws E2dException {
+    return List.of();
+  }
+
+  @Override
+  public long loaded() {
+    return 0;
+  }
+
+  @Override
+  public Defragmenter defragmenter() throws E2dException {
+    throw new E2dException(
+        ErrorCode.PRECONDITION_FAILED,
+        "etcd.defragment",
+        "",
+        "the bundle that runs etcd cannot defragment it; update e2d.etcd.supervisor");
+  }
+
+  @Override
+  public void checkAdoption() throws E2dException {}
+
+  @Override
+  public List<String> adoptionPlan() throws E2dException {
+    return List.of();
+  }
+
+  @Override
+  public void confirmAdoption(List<String> plan) throws E2dException {}
 }

@@ -17,4 +17,14 @@ final class SimQuestions implements Questions {
   public Gossip.Subscription answer(String topic, Asker asker, Responder responder) {
     return () -> {};
   }
+
+  @Override
+  public Gossip.Subscription answerInTurn(String topic, Asker asker, Responder responder) {
+    return answer(topic, asker, responder);
+  }
+
+  @Override
+  public Gossip.Subscription answerWithBytes(String topic, Asker asker, BytesResponder responder) {
+    return () -> {};
+  }
 }

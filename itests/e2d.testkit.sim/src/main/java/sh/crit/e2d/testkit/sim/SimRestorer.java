@@ -10,6 +10,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /**
@@ -146,5 +147,48 @@ final class SimRestorer implements Restorer {
 
   private static E2dException failure(ErrorCode code, String why) {
     return new E2dException(code, "sim.restore", "backup", why);
+  }
+
+  @Override
+  public long progress() {
+    return 0;
+  }
+
+  @Override
+  public Optional<RestoreView> underWay() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> withheld() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<BackupState.Choice> choice() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void release(String backup) throws E2dException {}
+
+  @Override
+  public boolean isReady() {
+    return true;
+  }
+
+  @Override
+  public Ballot withTerms(Ballot ballot) throws E2dException {
+    return ballot;
+  }
+
+  @Override
+  public List<String> newerElsewhere(List<NodeInfo> others, Known chosen) {
+    return List.of();
+  }
+
+  @Override
+  public List<String> effectsOnClients(List<NodeInfo> members) {
+    return List.of();
   }
 }

@@ -209,4 +209,9 @@ final class SimScheduler implements Scheduler, OrderWait {
       super("the appliance is gone", null, false, false);
     }
   }
+
+  @Override
+  public <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
+    call(name, work, then);
+  }
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
+import sh.crit.e2d.testkit.sim.stubs.EtcdClusterStub;
 
 /** Delays each call before it takes effect, and sometimes also afterwards. */
-record SlowClient(SimEtcdClient client, SimScheduler scheduler) implements EtcdCluster {
+record SlowClient(SimEtcdClient client, SimScheduler scheduler) implements EtcdClusterStub {
   @Override
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
     scheduler.block();

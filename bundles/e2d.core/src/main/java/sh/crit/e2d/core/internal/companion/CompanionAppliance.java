@@ -23,14 +23,18 @@ import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.node.DiscoveryView;
+import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.Triage;
@@ -289,5 +293,35 @@ public final class CompanionAppliance implements NodeService {
   public void shutdown() {
     setup.snapshots().get().ifPresent(Snapshots::storeChanges);
     setup.stop().run();
+  }
+
+  @Override
+  public NodeStatusView localStatus() {
+    return nodeStatus();
+  }
+
+  @Override
+  public DiscoveryView discover() {
+    return new DiscoveryView("", List.of(), List.of(), List.of(), CompanionView.REFUSAL, 0);
+  }
+
+  @Override
+  public PlanView plan() {
+    return new PlanView(0, "", CompanionView.REFUSAL, List.of(), List.of(), List.of());
+  }
+
+  @Override
+  public List<ExplanationView> explain(int limit) {
+    return List.of();
+  }
+
+  @Override
+  public Vitals vitals() {
+    return Vitals.NONE;
+  }
+
+  @Override
+  public List<String> newerBackups(String backup) throws E2dException {
+    return List.of();
   }
 }

@@ -20,16 +20,12 @@ public interface Platform {
   Optional<CloudMachine.State> state(String id) throws E2dException;
 
   /** Returns at once. See {@link DiscoveryProvider#waitingInterval}. */
-  default Duration waitingInterval() {
-    return Duration.ZERO;
-  }
+  Duration waitingInterval();
 
   MachineNotice notice() throws E2dException;
 
   boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) throws E2dException;
 
   /** Reports a node that is busy because it copies or restores data. */
-  default boolean progress(String id) throws E2dException {
-    return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
-  }
+  boolean progress(String id) throws E2dException;
 }

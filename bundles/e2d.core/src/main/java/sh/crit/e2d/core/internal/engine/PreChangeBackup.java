@@ -26,5 +26,5 @@ public interface PreChangeBackup {
   record Made(String id, long revision) {}
 
   /** Puts into the store what the stopped local member has beyond it. Blocks until then. */
-  default void storeRemains() throws E2dException {}
+  void storeRemains() throws E2dException;
 }

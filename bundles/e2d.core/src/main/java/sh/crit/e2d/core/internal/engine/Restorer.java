@@ -20,44 +20,32 @@ public interface Restorer {
   Optional<BackupState.Offer> newest() throws E2dException;
 
   /** A number that changes while {@link #newest} makes progress. Does not block. */
-  default long progress() {
-    return 0;
-  }
+  long progress();
 
   /** How far the restore is that this node works on. Does not block. */
-  default Optional<RestoreView> underWay() {
-    return Optional.empty();
-  }
+  Optional<RestoreView> underWay();
 
   /**
    * What {@link #newest} offers only after an order: a backup that is not encrypted, or, as
    * ID@REVISION, the last state before changes that cannot be applied.
    */
-  default Optional<String> withheld() {
-    return Optional.empty();
-  }
+  Optional<String> withheld();
 
   /** The choice of a state that the operator was last given. Does not block. */
-  default Optional<BackupState.Choice> choice() {
-    return Optional.empty();
-  }
+  Optional<BackupState.Choice> choice();
 
   /** Lets {@link #newest} offer the backup that was {@link #withheld}, or makes the choice. */
-  default void release(String backup) throws E2dException {}
+  void release(String backup) throws E2dException;
 
   /** Whether backups can be read at all; not before the bundle for it has started. */
-  default boolean isReady() {
-    return true;
-  }
+  boolean isReady();
 
   /**
    * Returns the ballot of a restore as this node promises it, with all that shapes the database.
    *
    * @throws E2dException if that cannot be decided now, or the restore would do harm
    */
-  default Ballot withTerms(Ballot ballot) throws E2dException {
-    return ballot;
-  }
+  Ballot withTerms(Ballot ballot) throws E2dException;
 
   /**
    * Fetches the backup of the ballot and prepares this founder's data from it, beside the data
@@ -119,17 +107,13 @@ public interface Restorer {
    * Lists the nodes that have backups newer than the chosen one in stores that this node does not
    * see, one line each. Leaves out nodes that do not answer.
    */
-  default List<String> newerElsewhere(List<NodeInfo> others, Known chosen) {
-    return List.of();
-  }
+  List<String> newerElsewhere(List<NodeInfo> others, Known chosen);
 
   /** Tells what an ordered restore or recovery with these other members means for clients. */
-  default List<String> effectsOnClients(List<NodeInfo> members) {
-    return List.of();
-  }
+  List<String> effectsOnClients(List<NodeInfo> members);
 
   /** Sees to it that the clients of a cluster go on working when this member continues alone. */
-  default void prepareRecovery(long clusterId, boolean ordered) throws E2dException {}
+  void prepareRecovery(long clusterId, boolean ordered) throws E2dException;
 
   /** Reads a backup to its end and verifies it. Keeps nothing of it. */
   void prove(String backup) throws E2dException;

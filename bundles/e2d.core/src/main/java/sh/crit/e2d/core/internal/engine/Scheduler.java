@@ -39,9 +39,7 @@ public interface Scheduler {
    * The same for work whose time does not depend on the size of the database. If it hangs for
    * minutes, it is reported and interrupted.
    */
-  default <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
-    call(name, work, then);
-  }
+  <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then);
 
   /**
    * The result of a call. Exactly one of the two is not null.

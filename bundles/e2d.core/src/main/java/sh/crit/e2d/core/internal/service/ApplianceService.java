@@ -373,4 +373,9 @@ public final class ApplianceService implements ClusterManager {
     return parts.process().state().lastExit().isPresent()
         && snapshots.get().filter(Snapshots::isScheduled).isPresent();
   }
+
+  @Override
+  public boolean isCompanion() {
+    return false;
+  }
 }

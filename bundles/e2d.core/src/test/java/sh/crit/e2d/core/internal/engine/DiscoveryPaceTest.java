@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
@@ -74,6 +75,11 @@ class DiscoveryPaceTest {
     @Override
     public boolean lifecycle(String id, DiscoveryProvider.Readiness readiness) {
       return false;
+    }
+
+    @Override
+    public boolean progress(String id) throws E2dException {
+      return lifecycle(id, DiscoveryProvider.Readiness.BUSY);
     }
   }
 

@@ -92,5 +92,10 @@ class StepSlotTest {
       Result<T> lost = new Result<>(null, new IllegalStateException("the heap was full"));
       bench.scheduler.call(name, work, result -> then.accept(lost));
     }
+
+    @Override
+    public <T> void callBrief(String name, Callable<T> work, Consumer<Result<T>> then) {
+      call(name, work, then);
+    }
   }
 }

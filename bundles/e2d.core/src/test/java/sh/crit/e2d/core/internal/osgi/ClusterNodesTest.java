@@ -17,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -30,7 +31,7 @@ class ClusterNodesTest {
   private final OrderBench bench = new OrderBench();
   private final Map<String, Questions.Reply> replies = new HashMap<>();
 
-  private final class Table implements Questions {
+  private final class Table implements QuestionsStub {
     @Override
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {

@@ -17,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -34,7 +35,7 @@ class RollingRestartTest {
   private final List<NodeHealthView> health = new ArrayList<>();
   private String leader = "n1";
 
-  private final class Table implements Questions {
+  private final class Table implements QuestionsStub {
     @Override
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {

@@ -32,6 +32,7 @@ import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
@@ -169,7 +170,7 @@ class PeerBackupsTest {
   }
 
   /** Carries n2's questions to n1. */
-  private final class Wire implements Questions {
+  private final class Wire implements QuestionsStub {
     @Override
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -30,7 +31,7 @@ class RestoreReadinessTest {
   private final Map<String, Questions.Responder> answers = new HashMap<>();
   private final OrderBench bench = new OrderBench();
 
-  private final class Wire implements Questions {
+  private final class Wire implements QuestionsStub {
     @Override
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {

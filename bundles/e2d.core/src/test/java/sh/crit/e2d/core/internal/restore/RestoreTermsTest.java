@@ -27,6 +27,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
+import sh.crit.e2d.core.internal.stubs.BackupsStub;
+import sh.crit.e2d.core.internal.stubs.EtcdRestoreStub;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
@@ -34,11 +37,9 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.cluster.RestoreTerms.Replay;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
-import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.standby.Standbys;
 
@@ -222,7 +223,7 @@ class RestoreTermsTest {
   }
 
   /** A node with its store and its etcd. */
-  private final class Node implements Questions, Backups, EtcdRestore {
+  private final class Node implements QuestionsStub, BackupsStub, EtcdRestoreStub {
     final Ballot.Founder founder;
     final StoreRestorer restorer;
     final Map<String, Responder> answers = new HashMap<>();

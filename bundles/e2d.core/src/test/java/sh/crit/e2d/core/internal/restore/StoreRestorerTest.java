@@ -26,6 +26,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.core.internal.stubs.BackupsStub;
+import sh.crit.e2d.core.internal.stubs.EtcdRestoreStub;
+import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -303,7 +306,7 @@ class StoreRestorerTest {
     restorer.close();
   }
 
-  private final class Table implements Questions {
+  private final class Table implements QuestionsStub {
     @Override
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {
@@ -319,7 +322,7 @@ class StoreRestorerTest {
     }
   }
 
-  private final class OneBackup implements Backups {
+  private final class OneBackup implements BackupsStub {
     @Override
     public void probe(String id, Path to) throws E2dException {
       probed.add(id + " to " + to);
@@ -354,7 +357,7 @@ class StoreRestorerTest {
     }
   }
 
-  private final class Tool implements EtcdRestore {
+  private final class Tool implements EtcdRestoreStub {
     @Override
     public void restore(Order order) throws E2dException {
       orders.add(order);

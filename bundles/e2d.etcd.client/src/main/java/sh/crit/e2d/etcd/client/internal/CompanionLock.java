@@ -225,4 +225,9 @@ final class CompanionLock implements EtcdLock {
       }
     }
   }
+
+  @Override
+  public Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
+    return Optional.empty();
+  }
 }

@@ -194,4 +194,7 @@ final class LockClient implements EtcdLock {
       }
     }
   }
+
+  @Override
+  public void removeLeftovers(String endpoint, Duration deadline) throws E2dException {}
 }

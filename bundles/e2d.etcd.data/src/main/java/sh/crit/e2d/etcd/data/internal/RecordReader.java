@@ -184,4 +184,9 @@ public final class RecordReader implements DatabaseRecords {
   private E2dException failure(ErrorCode code, String message, Throwable cause) {
     return new E2dException(code, "etcd.records", path.toString(), message, cause);
   }
+
+  @Override
+  public List<String> notes() {
+    return List.of();
+  }
 }

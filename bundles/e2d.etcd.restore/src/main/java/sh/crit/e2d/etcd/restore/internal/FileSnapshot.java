@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -78,5 +79,10 @@ final class FileSnapshot extends InputStream implements EtcdContent.Snapshot {
     } catch (IOException e) {
       LOGGER.debug("{} was read, but cannot be closed", path, e);
     }
+  }
+
+  @Override
+  public boolean memberAnswers(Duration time) {
+    return false;
   }
 }

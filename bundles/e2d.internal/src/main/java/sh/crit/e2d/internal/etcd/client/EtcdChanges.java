@@ -40,21 +40,15 @@ public interface EtcdChanges {
    * @param deadline for each call
    * @return empty if there are more, or if the provider cannot list them
    */
-  default Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
-      throws E2dException {
-    return Optional.empty();
-  }
+  Optional<List<LiveLease>> leases(String endpoint, int most, Duration deadline)
+      throws E2dException;
 
   /** Returns the fingerprint of a lease's keys, as {@link KnownLeases.Lease} has it. */
-  default long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException {
-    return KnownLeases.ANY_KEYS;
-  }
+  long leaseKeys(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /** Like {@link #leaseKeys}, and passes on the keys in any order. They may not fit the heap. */
-  default long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
-      throws E2dException {
-    return leaseKeys(endpoint, lease, deadline);
-  }
+  long leasedKeys(String endpoint, long lease, Consumer<Bytes> keys, Duration deadline)
+      throws E2dException;
 
   /**
    * A lease of a running etcd.
@@ -90,7 +84,7 @@ public interface EtcdChanges {
   /** Applies changes; must be closed. */
   interface Replay extends AutoCloseable {
     /** Makes it keep all leases and old revisions, whatever room they take. Call it first. */
-    default void keepEverything() {}
+    void keepEverything();
 
     /**
      * Grants a lease, unless one with this id exists.
@@ -103,9 +97,7 @@ public interface EtcdChanges {
      * The same, but an existing lease gets this time to live. A client may have revoked it, and
      * granted another one with the same ID.
      */
-    default void regrant(long lease, long ttlSeconds) throws E2dException {
-      grant(lease, ttlSeconds);
-    }
+    void regrant(long lease, long ttlSeconds) throws E2dException;
 
     /**
      * Applies all changes of a revision in one transaction.
@@ -121,9 +113,7 @@ public interface EtcdChanges {
      * Whether a lease has run out although it was kept alive, because etcd or this process stood
      * still. The changes are not to blame for a failure then.
      */
-    default boolean hasLostLease() throws E2dException {
-      return false;
-    }
+    boolean hasLostLease() throws E2dException;
 
     @Override
     void close();

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.data.Lineage;
@@ -41,9 +40,7 @@ public interface EtcdCluster {
    * @param proxied whether e2d serves the client ports of the cluster, so that they say nothing
    *     about etcd
    */
-  default boolean answersPeers(Member member, long clusterId, boolean proxied) {
-    return false;
-  }
+  boolean answersPeers(Member member, long clusterId, boolean proxied);
 
   /**
    * The members as one member knows them, without quorum; the latest changes may be missing. A new
@@ -71,9 +68,7 @@ public interface EtcdCluster {
    * The same for a leader whose database may stand still, so that it tells no status. It hands over
    * all the same, unless it has to look up a user first.
    */
-  default void handOver(String leader, long memberId, Duration deadline) throws E2dException {
-    moveLeader(List.of(leader), memberId, deadline);
-  }
+  void handOver(String leader, long memberId, Duration deadline) throws E2dException;
 
   /**
    * Releases the free space in a member's database; the member does not answer meanwhile, and goes
@@ -84,9 +79,7 @@ public interface EtcdCluster {
   void defragment(String endpoint, Duration deadline) throws E2dException;
 
   /** Whether this node is reading a snapshot of that member. */
-  default boolean isSendingSnapshot(String endpoint) {
-    return false;
-  }
+  boolean isSendingSnapshot(String endpoint);
 
   /**
    * The short leases by their IDs, each with the time that it was granted for.
@@ -94,19 +87,15 @@ public interface EtcdCluster {
    * @param longest longer ones are left out
    * @param deadline for each of the calls, of which there is one for each lease
    */
-  default Map<Long, Duration> leases(String endpoint, Duration longest, Duration deadline)
-      throws E2dException {
-    return Map.of();
-  }
+  Map<Long, Duration> leases(String endpoint, Duration longest, Duration deadline)
+      throws E2dException;
 
   /** Passes on the keys that are attached to a lease. */
-  default void leasedKeys(String endpoint, long lease, Consumer<byte[]> keys, Duration deadline)
-      throws E2dException {}
+  void leasedKeys(String endpoint, long lease, Consumer<byte[]> keys, Duration deadline)
+      throws E2dException;
 
   /** Gives a lease its full time again, and returns whether it still exists. */
-  default boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException {
-    return false;
-  }
+  boolean renewLease(String endpoint, long lease, Duration deadline) throws E2dException;
 
   /**
    * Lifts the alarm with which a cluster refuses writes since a member's database has reached its
@@ -115,16 +104,13 @@ public interface EtcdCluster {
   void acceptWrites(List<String> endpoints, Duration deadline) throws E2dException;
 
   /** etcd's own hash of a voter's keys. The member reads its whole database for it. */
-  default KeysHash keysHash(String endpoint, Duration deadline) throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "etcd.hash", endpoint, "this client does not support hashes");
-  }
+  KeysHash keysHash(String endpoint, Duration deadline) throws E2dException;
 
   /** Members have the same keys if these are equal, and nobody has written in between. */
   record KeysHash(long revision, long compactedRevision, long hash) {}
 
   /** Disarms the alarms CORRUPT, except for those that are fences of a standby. */
-  default void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException {}
+  void disarmCorruption(List<String> endpoints, Duration deadline) throws E2dException;
 
   /** Removes a member; NOT_FOUND if it was removed already. */
   void remove(List<String> endpoints, long memberId, Duration deadline) throws E2dException;

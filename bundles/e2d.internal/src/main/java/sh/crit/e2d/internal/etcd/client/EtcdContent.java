@@ -57,9 +57,7 @@ public interface EtcdContent {
    *
    * @return 1 if none of them was ever changed; 0 if it is unknown
    */
-  default long authVersion(Path database) throws E2dException {
-    return 0;
-  }
+  long authVersion(Path database) throws E2dException;
 
   /**
    * The same, after waiting a moment for the file to include what etcd has applied.
@@ -68,9 +66,7 @@ public interface EtcdContent {
    * @param index of the raft log, which the file need not reach: not every entry is written to it
    * @return 0 also if the file lacks the revision for too long
    */
-  default long authVersion(Path database, long revision, long index) throws E2dException {
-    return authVersion(database);
-  }
+  long authVersion(Path database, long revision, long index) throws E2dException;
 
   /**
    * Asks a member for the number that {@link #authVersion(Path)} reads from a file. The question
@@ -80,9 +76,7 @@ public interface EtcdContent {
    * @return 0 if the member has no leader, or the cluster is older than etcd 3.5
    * @throws E2dException PRECONDITION_FAILED if authentication is enabled and keeps this node out
    */
-  default long askAuthVersion(String endpoint, Duration deadline) throws E2dException {
-    return 0;
-  }
+  long askAuthVersion(String endpoint, Duration deadline) throws E2dException;
 
   /**
    * Whether the keys and values of the changes between two revisions have more than so many bytes.
@@ -90,10 +84,7 @@ public interface EtcdContent {
    *
    * @throws E2dException also if the file lacks most of these changes
    */
-  default boolean changesExceed(Path database, long after, long upTo, long bytes)
-      throws E2dException {
-    return false;
-  }
+  boolean changesExceed(Path database, long after, long upTo, long bytes) throws E2dException;
 
   /** A snapshot that is being received; must be closed. */
   interface Snapshot extends AutoCloseable {
@@ -111,9 +102,7 @@ public interface EtcdContent {
      * snapshot's own connection, which needs neither a handshake nor a login. Any thread may call
      * this.
      */
-    default boolean memberAnswers(Duration time) {
-      return false;
-    }
+    boolean memberAnswers(Duration time);
 
     /** Any thread may call this, also repeatedly. A reader then fails. */
     @Override

@@ -30,18 +30,16 @@ public interface EtcdLock {
   /**
    * The claim of the lock's holder, as far as one member knows. That needs no quorum.
    *
-   * @return empty if the lock is free, or the implementation cannot tell
+   * @return empty if the lock is free, and always for a companion's lock
    */
-  default Optional<String> claim(String endpoint, Duration deadline) throws E2dException {
-    return Optional.empty();
-  }
+  Optional<String> claim(String endpoint, Duration deadline) throws E2dException;
 
   /**
    * Removes a lock that was taken in a full database, if nothing else blocks writes any more.
    *
    * @param endpoint the client URL of a voter
    */
-  default void removeLeftovers(String endpoint, Duration deadline) throws E2dException {}
+  void removeLeftovers(String endpoint, Duration deadline) throws E2dException;
 
   /** The result of {@link #take}. */
   sealed interface Answer {

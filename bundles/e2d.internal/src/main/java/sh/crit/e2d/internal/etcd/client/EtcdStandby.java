@@ -84,7 +84,7 @@ public interface EtcdStandby {
    *
    * @param wait whether to return only when the space is free again
    */
-  default void compact(String endpoint, long revision, boolean wait) throws E2dException {}
+  void compact(String endpoint, long revision, boolean wait) throws E2dException;
 
   /** Begins to apply changes of another cluster; connects when it is used. */
   Mirror mirror(String endpoint);
@@ -98,8 +98,7 @@ public interface EtcdStandby {
   /**
    * Takes from leases the keys that they had given up on the primary, unless the role has changed.
    */
-  default void releaseLocks(String endpoint, State read, LastSessions sessions)
-      throws E2dException {}
+  void releaseLocks(String endpoint, State read, LastSessions sessions) throws E2dException;
 
   /**
    * Lists the keys that were changed after a revision, without those of e2d: first the existing
@@ -170,9 +169,7 @@ public interface EtcdStandby {
         throws E2dException;
 
     /** Whether the revision after the position is applied in part: some of its keys are deleted. */
-    default boolean hasBegunNext() throws E2dException {
-      return false;
-    }
+    boolean hasBegunNext() throws E2dException;
 
     /** The first change since the last call, or else since the last applied revision. */
     Optional<LocalChange> localChange(State read) throws E2dException;

@@ -35,17 +35,13 @@ public interface EtcdStatistics {
    * Finds out whether a member is to blame for a missing status. Asks over a new connection and
    * without a login, because a login needs a quorum.
    */
-  default Reaction reaction(String endpoint, Duration deadline) {
-    return Reaction.UNKNOWN;
-  }
+  Reaction reaction(String endpoint, Duration deadline);
 
   /**
    * The same over the connection of the last such call, if that is still open. A member at its
    * limit of open files accepts no other. A broken network looks like {@link Reaction#STUCK} here.
    */
-  default Reaction lastingReaction(String endpoint, Duration deadline) {
-    return reaction(endpoint, deadline);
-  }
+  Reaction lastingReaction(String endpoint, Duration deadline);
 
   /** What became of a request for a member's status. */
   enum Reaction {

@@ -24,9 +24,7 @@ public interface DataDirectory {
    * Whether the log proves that this member was founded empty, was always alone, and never took a
    * write of any kind. False in doubt. No etcd may be using the directory.
    */
-  default boolean isUnused() {
-    return false;
-  }
+  boolean isUnused();
 
   /**
    * Moves the member data aside within the same file system, to a name with the time and the
@@ -46,12 +44,8 @@ public interface DataDirectory {
    *
    * @return a warning if too little room is left, with the same text while that lasts
    */
-  default Optional<String> makeRoom() {
-    return Optional.empty();
-  }
+  Optional<String> makeRoom();
 
   /** Whether a copy of so many bytes would fill the disk so far that a kubelet evicts pods. */
-  default boolean copyWouldEvict(long bytes) {
-    return false;
-  }
+  boolean copyWouldEvict(long bytes);
 }

@@ -30,17 +30,13 @@ public interface DatabaseRecords {
   DatabaseRecords of(Path database);
 
   /** Returns what the reader of an answer must know about its source, such as its age. */
-  default List<String> notes() {
-    return List.of();
-  }
+  List<String> notes();
 
   /** Returns which revisions the file has. This reads only a few pages. */
   Extent extent() throws E2dException;
 
   /** Returns the IDs of the members that the file lists; none if they are not known. */
-  default Set<Long> members() throws E2dException {
-    return Set.of();
-  }
+  Set<Long> members() throws E2dException;
 
   /** Visits the records of these revisions, both included, in the order of their writing. */
   void oldestFirst(long first, long last, Visitor visitor) throws E2dException;

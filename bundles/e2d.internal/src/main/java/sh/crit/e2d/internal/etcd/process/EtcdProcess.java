@@ -3,7 +3,6 @@ package sh.crit.e2d.internal.etcd.process;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
@@ -48,9 +47,7 @@ public interface EtcdProcess {
    *
    * @throws E2dException FAILED if it could not be ended
    */
-  default void abort() throws E2dException {
-    stop(Duration.ZERO);
-  }
+  void abort() throws E2dException;
 
   /**
    * Lets the process stand still for a time, and returns when it runs again. It continues also if
@@ -58,17 +55,13 @@ public interface EtcdProcess {
    *
    * @throws E2dException FAILED if that is not possible
    */
-  default void suspend(Duration time) throws E2dException {
-    throw new E2dException(ErrorCode.FAILED, "etcd.suspend", "etcd", "etcd cannot be suspended");
-  }
+  void suspend(Duration time) throws E2dException;
 
   /** The current state; never blocks. */
   EtcdProcessState state();
 
   /** Whether etcd runs, and was started {@link EtcdLaunch#readOnly}. */
-  default boolean isReadOnly() {
-    return false;
-  }
+  boolean isReadOnly();
 
   /**
    * Sets the condition under which the clients of a {@link #isReadOnly read-only} etcd get data.
@@ -76,7 +69,7 @@ public interface EtcdProcess {
    *
    * @param admitted asked after etcd has sent data and before a client gets it, by any thread
    */
-  default void admitClients(BooleanSupplier admitted) {}
+  void admitClients(BooleanSupplier admitted);
 
   /**
    * The version of the running etcd, for example {@code 3.5.30}; if none is running, of the one
@@ -91,19 +84,17 @@ public interface EtcdProcess {
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
-  default void permitRestart(RestartPermit permit) throws E2dException {}
+  void permitRestart(RestartPermit permit) throws E2dException;
 
   /** Changes when the permit must be given again, because the configuration has changed. */
-  default int configurationStamp() {
-    return 0;
-  }
+  int configurationStamp();
 
   /**
    * Ends the permit. When this returns, not even a power failure brings it back.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
-  default void forbidRestart() throws E2dException {}
+  void forbidRestart() throws E2dException;
 
   /** The program that {@link #start} executes, and how it differs from the running one. */
   EtcdProgram program();

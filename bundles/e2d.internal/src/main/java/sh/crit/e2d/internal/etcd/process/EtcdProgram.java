@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * The program and settings that the local etcd was started with, and those that it would be started
@@ -48,22 +47,20 @@ public interface EtcdProgram {
    * @param serves asks the local etcd now
    * @throws E2dException ETCD_MISSING, or FAILED if they cannot be tried
    */
-  default void reviewFlags(BooleanSupplier serves) throws E2dException {}
+  void reviewFlags(BooleanSupplier serves) throws E2dException;
 
   /**
    * The part of {@link #check} that finds flags for the next start, perhaps former ones.
    *
    * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are none
    */
-  default void checkFlags() throws E2dException {}
+  void checkFlags() throws E2dException;
 
   /**
    * Why etcd does not get the configured flags, and what it gets instead, in one line. Returns at
    * once.
    */
-  default Optional<String> refusedFlags() {
-    return Optional.empty();
-  }
+  Optional<String> refusedFlags();
 
   /**
    * Whether the running etcd was started with an authority in {@code caCert}, and so trusts its
@@ -86,13 +83,7 @@ public interface EtcdProgram {
    *
    * @throws E2dException ETCD_MISSING
    */
-  default Path bundled(String version) throws E2dException {
-    throw new E2dException(
-        ErrorCode.ETCD_MISSING,
-        "etcd.locate",
-        version,
-        "the bundle that runs etcd accepts only paths; specify the full path of the new etcd");
-  }
+  Path bundled(String version) throws E2dException;
 
   /**
    * The version with which this node would join a cluster.
@@ -101,9 +92,7 @@ public interface EtcdProgram {
    * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if that etcd refuses a flag that it
    *     cannot do without
    */
-  default String versionToJoin(String clusterVersion) throws E2dException {
-    return nextVersion();
-  }
+  String versionToJoin(String clusterVersion) throws E2dException;
 
   /**
    * The version that etcd would have after a restart.
@@ -126,9 +115,7 @@ public interface EtcdProgram {
    * @return what the operator has to do afterwards, one line each
    * @throws E2dException PRECONDITION_FAILED with the cause and the way out
    */
-  default List<String> checkUpgrade(Path binary) throws E2dException {
-    return List.of();
-  }
+  List<String> checkUpgrade(Path binary) throws E2dException;
 
   /**
    * Checks that {@link EtcdProcess#start} would find its program and the configured files, and that
@@ -169,22 +156,14 @@ public interface EtcdProgram {
    * A number of bytes that grows while the running etcd loads or receives a database. It means
    * nothing by itself; 0 if there is no way to tell.
    */
-  default long loaded() {
-    return 0;
-  }
+  long loaded();
 
   /**
    * The tool that defragments this program's database.
    *
    * @throws E2dException PRECONDITION_FAILED if the provider has none
    */
-  default Defragmenter defragmenter() throws E2dException {
-    throw new E2dException(
-        ErrorCode.PRECONDITION_FAILED,
-        "etcd.defragment",
-        "",
-        "the bundle that runs etcd cannot defragment it; update e2d.etcd.supervisor");
-  }
+  Defragmenter defragmenter() throws E2dException;
 
   /**
    * Checks that a start would change neither the minor version nor the writability of data that e2d
@@ -192,7 +171,7 @@ public interface EtcdProgram {
    *
    * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING with the cause and the remedies
    */
-  default void checkAdoption() throws E2dException {}
+  void checkAdoption() throws E2dException;
 
   /**
    * The effects that {@link #checkAdoption} wants confirmed, one line each; empty if there are
@@ -200,16 +179,14 @@ public interface EtcdProgram {
    *
    * @throws E2dException PRECONDITION_FAILED or ETCD_MISSING if etcd cannot start on the data
    */
-  default List<String> adoptionPlan() throws E2dException {
-    return List.of();
-  }
+  List<String> adoptionPlan() throws E2dException;
 
   /**
    * Records that the operator has confirmed a result of {@link #adoptionPlan}.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */
-  default void confirmAdoption(List<String> plan) throws E2dException {}
+  void confirmAdoption(List<String> plan) throws E2dException;
 
   /** Whether etcd gets no default compaction, because the cluster was adopted. */
   boolean keepsHistory();

@@ -22,9 +22,7 @@ public interface DatabaseWriter extends EtcdChanges.Replay {
   long revision();
 
   /** How long it has waited for the disk only because it is gentle. */
-  default Duration waited() {
-    return Duration.ZERO;
-  }
+  Duration waited();
 
   /**
    * Writes the new database. It does not end with etcd's hash, and need not be durable.

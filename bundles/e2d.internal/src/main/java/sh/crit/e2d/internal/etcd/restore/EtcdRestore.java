@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
@@ -44,10 +43,7 @@ public interface EtcdRestore {
   Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException;
 
   /** The same at another pace, if the provider has one. */
-  default Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
-      throws E2dException {
-    return scratch(database, hashed, workDir);
-  }
+  Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace) throws E2dException;
 
   /**
    * Reads a database, to add changes to it without an etcd. The writer's temporary files lie beside
@@ -59,33 +55,24 @@ public interface EtcdRestore {
    * @param progress receives the share of this call that is done, from 0 to 1
    * @return empty if the provider does not know all of this database; a {@link #scratch} may
    */
-  default Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
-      throws E2dException {
-    return Optional.empty();
-  }
+  Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
+      throws E2dException;
 
   /** Opens the data of this node's own member; empty if it has none. */
-  default Optional<MemberRemains> remains() throws E2dException {
-    throw new E2dException(
-        ErrorCode.FAILED, "etcd.remains", "", "this provider cannot read the files of a member");
-  }
+  Optional<MemberRemains> remains() throws E2dException;
 
   /** Returns the storage version of a database, such as 3.7.0; empty if none is known. */
-  default String storageVersion(Path database) throws E2dException {
-    return "";
-  }
+  String storageVersion(Path database) throws E2dException;
 
   /**
    * Checks that this node's etcd starts on a database of a {@link #storageVersion}.
    *
    * @throws E2dException ETCD_MISSING, naming both versions
    */
-  default void requireSupported(String storageVersion) throws E2dException {}
+  void requireSupported(String storageVersion) throws E2dException;
 
   /** Returns the version of the etcd that this node has started last; empty if it is unknown. */
-  default String lastVersion() {
-    return "";
-  }
+  String lastVersion();
 
   /**
    * Lets prepared data start with at least the minor version that its cluster ran. A configured
@@ -94,22 +81,16 @@ public interface EtcdRestore {
    * @param prepared the {@link Order#into} of a {@link #restore}
    * @param version such as 3.6.18; empty if it is unknown
    */
-  default void keepVersion(Path prepared, String version) throws E2dException {}
+  void keepVersion(Path prepared, String version) throws E2dException;
 
   /** Whether this node's tool supports {@link Order#bumpRevision} without a target revision. */
-  default boolean toolRaisesRevision() throws E2dException {
-    return true;
-  }
+  boolean toolRaisesRevision() throws E2dException;
 
   /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
-  default String loginName() {
-    return "";
-  }
+  String loginName();
 
   /** Returns that user with a new hash of its password, for {@link Order#login}. */
-  default Optional<Bytes> login() throws E2dException {
-    return Optional.empty();
-  }
+  Optional<Bytes> login() throws E2dException;
 
   /**
    * Makes the next start in the mode {@link EtcdLaunch.Mode#RECOVER} raise revision, Raft index and
@@ -117,7 +98,7 @@ public interface EtcdRestore {
    *
    * @param login see {@link Order#login}
    */
-  default void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException {}
+  void prepareRecovery(LastSessions sessions, Optional<Bytes> login) throws E2dException;
 
   /** How soon a temporary etcd ends leases and gives up requests. */
   enum Pace {

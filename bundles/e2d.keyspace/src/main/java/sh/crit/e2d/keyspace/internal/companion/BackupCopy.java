@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -247,5 +248,15 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
       log.close();
       file.close();
     }
+  }
+
+  @Override
+  public List<String> notes() {
+    return List.of();
+  }
+
+  @Override
+  public Set<Long> members() throws E2dException {
+    return Set.of();
   }
 }

@@ -235,4 +235,9 @@ final class CompanionRecords implements DatabaseRecords, AutoCloseable {
   public void close() {
     keeper.close();
   }
+
+  @Override
+  public Set<Long> members() throws E2dException {
+    return Set.of();
+  }
 }

@@ -293,4 +293,12 @@ public final class CompanionHistory implements HistoryWitness {
   public boolean isUnidentified() {
     return known().cluster().isEmpty() && Files.exists(file);
   }
+
+  @Override
+  public void forgetRollback() {}
+
+  @Override
+  public boolean isClone() {
+    return false;
+  }
 }

@@ -29,12 +29,10 @@ public interface HistoryWitness {
   boolean hasOwnRollback(Listing listing, Party cluster) throws E2dException;
 
   /** Forgets a rollback that may only be damage in one member. */
-  default void forgetRollback() {}
+  void forgetRollback();
 
   /** Whether this node has saved that its cluster is a clone. A companion cannot tell. */
-  default boolean isClone() {
-    return false;
-  }
+  boolean isClone();
 
   /** Adds from where a cluster was restored that has not made the head. */
   Claimant withOrigin(Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker)
@@ -47,9 +45,7 @@ public interface HistoryWitness {
   Optional<String> stranger(Listing listing, Optional<Origin> running) throws E2dException;
 
   /** Whether a command cannot tell for which cluster it runs. */
-  default boolean isUnidentified() {
-    return false;
-  }
+  boolean isUnidentified();
 
   /** The command with which an operator returns to a state. */
   String restoreCommand(String state);

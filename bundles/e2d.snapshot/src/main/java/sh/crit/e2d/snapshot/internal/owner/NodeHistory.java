@@ -153,4 +153,9 @@ public final class NodeHistory implements HistoryWitness {
   public String restoreCommand(String state) {
     return "e2d restore " + state;
   }
+
+  @Override
+  public boolean isUnidentified() {
+    return false;
+  }
 }

@@ -22,10 +22,12 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdChangesStub;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
+import sh.crit.e2d.snapshot.internal.stubs.ReplayStub;
+import sh.crit.e2d.snapshot.internal.stubs.SnapshotStub;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 
@@ -34,7 +36,7 @@ import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
  * with what was there at that revision. Its tool and its scratch etcds are steps as well.
  */
 @SuppressWarnings("overloads")
-final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
+final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesStub {
   private static final int PAGES = 8;
   private static final int CONTENT_AT = PAGES * 4096 / 2;
 
@@ -184,7 +186,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
     }
     byte[] bytes = encode(of(endpoint), pages);
     InputStream stream = new ByteArrayInputStream(bytes);
-    return new Snapshot() {
+    return new SnapshotStub() {
       @Override
       public InputStream stream() {
         return stream;
@@ -309,7 +311,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
 
   @Override
   public Replay replay(String endpoint, Duration deadline) {
-    return new Replay() {
+    return new ReplayStub() {
       private final Map<Long, Long> granted = new HashMap<>();
 
       @Override

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
@@ -29,6 +28,7 @@ import sh.crit.e2d.snapshot.internal.delta.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdChangesStub;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 
@@ -73,7 +73,7 @@ class RecorderBackupTest {
         (reach, problem) -> world.problems.add(problem));
   }
 
-  private final class Watches implements EtcdChanges {
+  private final class Watches implements EtcdChangesStub {
     @Override
     public Feed watch(String endpoint, long from, Duration deadline) {
       backlogs.add(world.etcd.revision + 1 - from);

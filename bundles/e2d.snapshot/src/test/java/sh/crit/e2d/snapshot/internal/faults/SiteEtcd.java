@@ -9,13 +9,13 @@ import java.util.stream.LongStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdChangesStub;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 
 /** One member of a site's cluster. */
 @SuppressWarnings("overloads")
-final class SiteEtcd extends FakeEtcd implements EtcdChanges {
+final class SiteEtcd extends FakeEtcd implements EtcdChangesStub {
   /** Spares the recorder its short polls. */
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(2500);
 

@@ -30,6 +30,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
 import sh.crit.e2d.internal.etcd.restore.DatabaseWriter.OldRevisions;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdChangesStub;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
+import sh.crit.e2d.snapshot.internal.stubs.ReplayStub;
+import sh.crit.e2d.snapshot.internal.stubs.SnapshotStub;
 import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 
@@ -38,7 +42,7 @@ import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
  * numbers, so it needs no memory, and a restore can compare each one that it gets.
  */
 @SuppressWarnings("overloads")
-final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
+final class SteadyEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesStub {
   private static final int BLOCK = 32 << 10;
   private static final int VALUE = 1000;
 
@@ -96,7 +100,7 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
     }
     parts.add(new ByteArrayInputStream(digest.digest()));
     InputStream all = new SequenceInputStream(Collections.enumeration(parts));
-    return new Snapshot() {
+    return new SnapshotStub() {
       @Override
       public InputStream stream() {
         return all;
@@ -147,7 +151,7 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
   }
 
   /** Compares the revisions, and writes only the first pages of the result. */
-  private final class Comparing implements DatabaseWriter {
+  private final class Comparing implements DatabaseWriter, ReplayStub {
     private long reached;
 
     Comparing(long reached) {
@@ -185,6 +189,11 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestore, EtcdChanges {
     @Override
     public void close() {
       // Nothing is held.
+    }
+
+    @Override
+    public Duration waited() {
+      return Duration.ZERO;
     }
   }
 

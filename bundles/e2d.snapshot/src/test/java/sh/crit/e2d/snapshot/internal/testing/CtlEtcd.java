@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.snapshot.internal.stubs.SnapshotStub;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** A real etcd, called with its own command line tools, not with e2d's code. */
@@ -130,7 +131,7 @@ public final class CtlEtcd implements AutoCloseable {
     try {
       InputStream stream = Files.newInputStream(file);
       long size = Files.size(file);
-      return new EtcdContent.Snapshot() {
+      return new SnapshotStub() {
         @Override
         public InputStream stream() {
           return stream;

@@ -17,12 +17,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdCluster;
-import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdClusterStub;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdContentStub;
+import sh.crit.e2d.snapshot.internal.stubs.SnapshotStub;
 
 /** An etcd whose content the test sets; its snapshots differ by cluster and revision. */
-public class FakeEtcd implements EtcdContent, EtcdCluster {
+public class FakeEtcd implements EtcdContentStub, EtcdClusterStub {
   public static final String ENDPOINT = "http://127.0.0.1:2379";
 
   /** The position of the transaction count in a database. */
@@ -95,7 +96,7 @@ public class FakeEtcd implements EtcdContent, EtcdCluster {
             ? new ByteArrayInputStream(bytes)
             : new SequenceInputStream(
                 new ByteArrayInputStream(bytes, 0, breaksAfter), new BrokenStream());
-    return new Snapshot() {
+    return new SnapshotStub() {
       @Override
       public InputStream stream() {
         return stream;

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
 
 /** Records its calls and the restored bytes. */
-public final class FakeRestore implements EtcdRestore {
+public final class FakeRestore implements EtcdRestoreStub {
   public final List<Order> orders = new ArrayList<>();
   public final List<byte[]> databases = new ArrayList<>();
   public boolean fails;

@@ -2,10 +2,10 @@ package sh.crit.e2d.snapshot.internal.testing;
 
 import java.time.Duration;
 import java.util.OptionalLong;
-import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdChangesStub;
 
 /** For nodes that store no changes between backups; every call is an error. */
-public final class NoChanges implements EtcdChanges {
+public final class NoChanges implements EtcdChangesStub {
   @Override
   public Feed watch(String endpoint, long from, Duration deadline) {
     throw new AssertionError("changes are not wanted");

@@ -11,12 +11,12 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdCluster;
-import sh.crit.e2d.internal.etcd.client.EtcdContent;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdClusterStub;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdContentStub;
+import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
 
 /** Services of etcd that use its own command line tools. */
-public final class RealParts implements EtcdContent, EtcdCluster, EtcdRestore {
+public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRestoreStub {
   private static final List<Ballot.Founder> ALONE =
       List.of(new Ballot.Founder("default", "http://localhost:2380"));
 

@@ -33,13 +33,13 @@ import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.gossip.Gossip;
-import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
+import sh.crit.e2d.vitals.internal.stubs.GossipStub;
+import sh.crit.e2d.vitals.internal.stubs.QuestionsStub;
 
 /** A real etcd with its watch, whose gossip is a call of the other nodes of the test. */
-final class ComparedNode implements Gossip, Questions, AutoCloseable {
+final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
   final RealEtcd etcd;
   final EtcdRecords records;
   final ConsistencyMonitor watch;

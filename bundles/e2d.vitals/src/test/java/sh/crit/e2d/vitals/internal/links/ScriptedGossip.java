@@ -14,13 +14,13 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.gossip.Gossip;
-import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.spi.http.Reply;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.vitals.internal.stubs.GossipStub;
+import sh.crit.e2d.vitals.internal.stubs.QuestionsStub;
 
 /** Gossip that hears what a test tells it, and asks the responders of another instance. */
-final class ScriptedGossip implements Gossip, Questions {
+final class ScriptedGossip implements GossipStub, QuestionsStub {
   final Map<String, Responder> responders = new ConcurrentHashMap<>();
   volatile ScriptedGossip other = this;
   private volatile List<PeerSighting> sightings = List.of();

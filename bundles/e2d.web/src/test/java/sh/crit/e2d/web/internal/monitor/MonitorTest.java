@@ -34,16 +34,17 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.web.internal.FakeSources;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.alert.SentAlert;
 import sh.crit.e2d.web.internal.alert.Webhook;
+import sh.crit.e2d.web.internal.stubs.GossipStub;
+import sh.crit.e2d.web.internal.stubs.QuestionsStub;
 
 /** n1 leads and n2 is lost. n3 answers by a real instance, with the report that a test sets. */
 @Tag("long")
-class MonitorTest implements Gossip, Questions {
+class MonitorTest implements GossipStub, QuestionsStub {
   private static final Duration LONG = Duration.ofMinutes(1);
 
   @TempDir Path dir;

@@ -17,13 +17,14 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.web.internal.FakeSources;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
+import sh.crit.e2d.web.internal.stubs.GossipStub;
+import sh.crit.e2d.web.internal.stubs.QuestionsStub;
 
 /** n1 asks n2, which answers by a real instance or with what a test sets. */
-class PeerReportsTest implements Gossip, Questions {
+class PeerReportsTest implements GossipStub, QuestionsStub {
   private final List<TimelineEvent> received = new ArrayList<>();
   private final PeerReports asker = reports();
   private Responder responder;

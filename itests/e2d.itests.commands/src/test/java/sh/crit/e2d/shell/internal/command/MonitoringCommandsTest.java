@@ -86,4 +86,9 @@ class MonitoringCommandsTest implements Monitoring {
         "alerts.webhook: accepted the test alert\nalerts.command: ended with 3",
         ask("test-alert").text(TextLayout.PLAIN));
   }
+
+  @Override
+  public String metrics() {
+    return "";
+  }
 }

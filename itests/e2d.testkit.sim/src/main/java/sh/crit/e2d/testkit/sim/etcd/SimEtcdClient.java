@@ -8,11 +8,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
+import sh.crit.e2d.testkit.sim.stubs.EtcdClusterStub;
 
 /** A client on one machine. Each call returns at once; its caller adds the delay. */
-public final class SimEtcdClient implements EtcdCluster {
+public final class SimEtcdClient implements EtcdClusterStub {
   private static final double LEFT_IN_DOUBT = 0.08;
 
   private final EtcdNet net;

@@ -356,4 +356,9 @@ public final class DirectWriter implements DatabaseWriter {
       LOGGER.debug("{} was only read, and cannot be closed", path, e);
     }
   }
+
+  @Override
+  public boolean hasLostLease() throws E2dException {
+    return false;
+  }
 }
