@@ -36,30 +36,6 @@ public record ClusterSpec(
     boolean keepsVolume,
     boolean sizeUndecided) {
 
-  /** A cluster that recovers automatically. */
-  public ClusterSpec(
-      int requiredClusterSize,
-      String clusterToken,
-      Duration bootstrapTimeout,
-      Duration healthTimeout,
-      Duration presence,
-      Duration readingLifetime) {
-    this(
-        requiredClusterSize,
-        clusterToken,
-        bootstrapTimeout,
-        healthTimeout,
-        presence,
-        false,
-        readingLifetime,
-        false,
-        true,
-        true,
-        "",
-        false,
-        false);
-  }
-
   /** A spec with the usual timeouts. */
   public static ClusterSpec of(
       int size, String token, Duration bootstrapTimeout, Duration healthTimeout) {
@@ -69,7 +45,14 @@ public record ClusterSpec(
         bootstrapTimeout,
         healthTimeout,
         Duration.ofSeconds(6),
-        Duration.ofSeconds(10));
+        false,
+        Duration.ofSeconds(10),
+        false,
+        true,
+        true,
+        "",
+        false,
+        false);
   }
 
   /** With what the operator says about this node's machine. */

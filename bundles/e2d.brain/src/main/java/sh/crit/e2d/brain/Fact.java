@@ -35,7 +35,7 @@ public sealed interface Fact<T> {
     if (nowNanos - atNanos() <= maxAgeNanos || this instanceof Unknown<T>) {
       return this;
     }
-    return new Unknown<>("the last known value is outdated", source(), atNanos());
+    return Unknown.failed("the last known value is outdated", source(), atNanos());
   }
 
   /** Whether the facts differ only in their time. */
@@ -53,8 +53,8 @@ public sealed interface Fact<T> {
    */
   record Unknown<T>(String reason, String source, long atNanos, boolean pending)
       implements Fact<T> {
-    public Unknown(String reason, String source, long atNanos) {
-      this(reason, source, atNanos, false);
+    public static <T> Unknown<T> failed(String reason, String source, long atNanos) {
+      return new Unknown<>(reason, source, atNanos, false);
     }
   }
 }

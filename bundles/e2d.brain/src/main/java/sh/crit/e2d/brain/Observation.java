@@ -74,10 +74,6 @@ public record Observation(
    */
   public record LocalEtcd(
       EtcdProcessState process, Fact<DataDescriptor> data, Vitals vitals, long leaderId) {
-    /** An etcd about which nothing was measured. */
-    public LocalEtcd(EtcdProcessState process, Fact<DataDescriptor> data) {
-      this(process, data, Vitals.NONE, 0);
-    }
 
     public boolean running() {
       return process.running();
@@ -121,21 +117,6 @@ public record Observation(
     public Peers {
       sightings = List.copyOf(sightings);
       heartbeats = List.copyOf(heartbeats);
-    }
-
-    /** Without a platform. */
-    public Peers(
-        Fact<List<HostPort>> discovered,
-        List<PeerSighting> sightings,
-        List<Heartbeat> heartbeats,
-        SuccessorSigns signs) {
-      this(discovered, sightings, heartbeats, signs, PlatformReport.NONE);
-    }
-
-    /** Without any sign of a successor. */
-    public Peers(
-        Fact<List<HostPort>> discovered, List<PeerSighting> sightings, List<Heartbeat> heartbeats) {
-      this(discovered, sightings, heartbeats, SuccessorSigns.NONE);
     }
   }
 

@@ -26,7 +26,7 @@ public record PlatformReport(
   /** For a discovery that knows only addresses. */
   public static final PlatformReport NONE =
       new PlatformReport(
-          new Fact.Unknown<>(
+          Fact.Unknown.failed(
               "this discovery type does not provide that information", "platform", 0),
           Optional.empty(),
           MachineNotice.NONE,

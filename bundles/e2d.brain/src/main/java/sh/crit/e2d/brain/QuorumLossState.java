@@ -17,12 +17,7 @@ public record QuorumLossState(
     OptionalLong sinceNanos, Optional<RecoveryBallot> promise, boolean binding) {
   /** Nothing is lost. */
   public static final QuorumLossState NONE =
-      new QuorumLossState(OptionalLong.empty(), Optional.empty());
-
-  /** A state with a promise that a restart may forget. */
-  public QuorumLossState(OptionalLong sinceNanos, Optional<RecoveryBallot> promise) {
-    this(sinceNanos, promise, false);
-  }
+      new QuorumLossState(OptionalLong.empty(), Optional.empty(), false);
 
   /** Returns the node whose name must be saved before the promise is announced. */
   public Optional<String> unsaved(NodeState state) {

@@ -114,9 +114,6 @@ public sealed interface Step {
    */
   record RestartEtcd(String former, String clientUrl, boolean atOnce, boolean defragment)
       implements Step {
-    public RestartEtcd(String former, String clientUrl) {
-      this(former, clientUrl, false, false);
-    }
 
     @Override
     public String describe() {
@@ -370,11 +367,6 @@ public sealed interface Step {
 
     /** All nodes have agreed to restore a fresher backup. */
     public static final String BEHIND_BACKUP = "behind-backup";
-
-    /** The data belongs to no cluster any more. */
-    public MoveAside(String reason) {
-      this(reason, 0);
-    }
 
     /** Whether a cluster still exists without this node. */
     public boolean clusterGoesOn() {

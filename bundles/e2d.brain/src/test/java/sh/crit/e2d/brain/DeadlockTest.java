@@ -16,7 +16,7 @@ class DeadlockTest {
   private final SickCluster cluster = new SickCluster();
 
   private static Vitals.Progress stuck(long silentSeconds, long idleSeconds) {
-    return new Vitals.Progress(9, silentSeconds * 1000, idleSeconds * 1000, true, true, -1, -1);
+    return new Vitals.Progress(9, silentSeconds * 1000, idleSeconds * 1000, true, true, -1, -1, 0);
   }
 
   private Step.GiveUpLeadership givingUp() {
@@ -42,7 +42,7 @@ class DeadlockTest {
   @Test
   void aLeaderThatIsFarBehindGivesUp() {
     cluster.elect(cluster.n1);
-    cluster.n1.progress = new Vitals.Progress(9, 0, 0, true, true, 10_000, 500);
+    cluster.n1.progress = new Vitals.Progress(9, 0, 0, true, true, 10_000, 500, 0);
     assertEquals(2, givingUp().successors().size());
   }
 
@@ -116,7 +116,7 @@ class DeadlockTest {
   @Test
   void theSecondOfTwoWaitsWhileTheFirstLoads() {
     cluster.n1.progress = stuck(200, 200);
-    cluster.n3.progress = new Vitals.Progress(9, 100_000, 0, false, false, -1, -1);
+    cluster.n3.progress = new Vitals.Progress(9, 100_000, 0, false, false, -1, -1, 0);
     assertEquals("", cluster.stepWithin(60));
   }
 

@@ -13,7 +13,7 @@ class HealingTest {
   private static final Vitals.Disk SLOW = new Vitals.Disk(800, 0, "");
   private static final Vitals.Disk STALLED = new Vitals.Disk(2, 9000, "");
   private static final Vitals.Progress HUNG =
-      new Vitals.Progress(9, 30_000, 30_000, true, false, 0, 0);
+      new Vitals.Progress(9, 30_000, 30_000, true, false, 0, 0, 0);
   private static final Vitals.Comparison N1_DIFFERS =
       new Vitals.Comparison(SickCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
 
@@ -97,7 +97,8 @@ class HealingTest {
   void anEtcdThatHasNeverAnsweredIsNoPartOfAQuorum() {
     cluster.n2.disk = SLOW;
     long unknown = Vitals.UNKNOWN;
-    cluster.n3.progress = new Vitals.Progress(9, unknown, unknown, false, false, unknown, unknown);
+    cluster.n3.progress =
+        new Vitals.Progress(9, unknown, unknown, false, false, unknown, unknown, 0);
     assertNoStepFor(60);
   }
 
@@ -193,7 +194,7 @@ class HealingTest {
 
   @Test
   void aHungEtcdIsRestartedAfterHalfAMinute() {
-    cluster.n1.progress = new Vitals.Progress(9, 29_000, 29_000, true, false, 0, 0);
+    cluster.n1.progress = new Vitals.Progress(9, 29_000, 29_000, true, false, 0, 0, 0);
     assertOnlyAilment("etcd on n1 hangs");
     assertNoStepFor(1);
     cluster.n1.progress = HUNG;
@@ -202,10 +203,10 @@ class HealingTest {
 
   @Test
   void anEtcdThatWorksOrWaitsIsLeftAlone() {
-    cluster.n1.progress = new Vitals.Progress(9, 900_000, 0, false, false, 0, 0);
+    cluster.n1.progress = new Vitals.Progress(9, 900_000, 0, false, false, 0, 0, 0);
     assertNoStepFor(5);
     cluster.quorum = false;
-    cluster.n1.progress = new Vitals.Progress(9, 900_000, 900_000, false, true, 0, 0);
+    cluster.n1.progress = new Vitals.Progress(9, 900_000, 900_000, false, true, 0, 0, 0);
     assertNoStepFor(5);
     cluster.n1.progress = HUNG;
     cluster.n1.disk = STALLED;
@@ -214,7 +215,7 @@ class HealingTest {
 
   @Test
   void theFiguresOfAFormerProcessRestartNothing() {
-    cluster.n1.progress = new Vitals.Progress(8, 90_000, 90_000, true, false, 0, 0);
+    cluster.n1.progress = new Vitals.Progress(8, 90_000, 90_000, true, false, 0, 0, 0);
     assertNoStepFor(5);
   }
 
@@ -307,7 +308,7 @@ class HealingTest {
   void aMemberThatMayReceiveASnapshotGetsAsLongAsALearner() {
     cluster.elect(cluster.n1);
     cluster.present.add(cluster.spare);
-    cluster.n3.progress = new Vitals.Progress(9, 0, 0, true, true, 20_000, 1595);
+    cluster.n3.progress = new Vitals.Progress(9, 0, 0, true, true, 20_000, 1595, 0);
     assertOnlyAilment("n3 is 20 s behind the other members and lacks 1595 revisions");
     assertNoStepFor(1801);
     assertStepWithin(1, "(n3) so that a spare");

@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.cluster.Vitals;
 final class SickCluster {
   static final long ID = 77;
   static final Vitals.Disk FAST = new Vitals.Disk(2, 0, "");
-  static final Vitals.Progress SERVING = new Vitals.Progress(9, 0, 0, true, true, 0, 0);
+  static final Vitals.Progress SERVING = new Vitals.Progress(9, 0, 0, true, true, 0, 0, 0);
 
   final Node n1 = new Node(1);
   final Node n2 = new Node(2);
@@ -95,7 +95,9 @@ final class SickCluster {
               Optional.empty(),
               0,
               Optional.empty(),
-              Optional.of(vitals())),
+              Optional.of(vitals()),
+              Optional.empty(),
+              Optional.empty()),
           now);
     }
   }
@@ -146,10 +148,14 @@ final class SickCluster {
             leader),
         NodeState.NEW.withName("n1").withStance(n1.stance),
         new Observation.Peers(
-            known(List.of()), present.stream().map(Node::sighting).toList(), List.of()),
+            known(List.of()),
+            present.stream().map(Node::sighting).toList(),
+            List.of(),
+            SuccessorSigns.NONE,
+            PlatformReport.NONE),
         quorum
             ? known(new ClusterReading(ID, members(), leader, term, 9, url(1, 2379)))
-            : new Fact.Unknown<>("no answer", "etcd", now),
+            : Fact.Unknown.failed("no answer", "etcd", now),
         known(BackupState.NOT_CONFIGURED),
         Optional.empty(),
         0);

@@ -31,8 +31,8 @@ public record LimitChecks(String node, Path proc, long pid, String subject) {
   private static final double NEARLY_ALL = 0.9;
   private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d{1,18})");
 
-  public LimitChecks(String node, long pid, String subject) {
-    this(node, Path.of("/proc"), pid, subject);
+  public static LimitChecks of(String node, long pid, String subject) {
+    return new LimitChecks(node, Path.of("/proc"), pid, subject);
   }
 
   /**

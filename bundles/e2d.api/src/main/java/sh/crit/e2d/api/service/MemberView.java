@@ -36,35 +36,6 @@ public record MemberView(
     zone = zone == null ? "" : zone;
   }
 
-  /** Without a zone. */
-  public MemberView(
-      String name,
-      String id,
-      String peerUrl,
-      String clientUrl,
-      Role role,
-      Status status,
-      long revision,
-      long dbSize,
-      Optional<Stance> stance,
-      String ailment) {
-    this(name, id, peerUrl, clientUrl, role, status, revision, dbSize, stance, ailment, "");
-  }
-
-  /** Without an ailment. */
-  public MemberView(
-      String name,
-      String id,
-      String peerUrl,
-      String clientUrl,
-      Role role,
-      Status status,
-      long revision,
-      long dbSize,
-      Optional<Stance> stance) {
-    this(name, id, peerUrl, clientUrl, role, status, revision, dbSize, stance, "");
-  }
-
   /** Whether its etcd has answered, which that of a sick member may or may not do. */
   public boolean answers() {
     return status == Status.HEALTHY || (status == Status.SICK && revision > 0);

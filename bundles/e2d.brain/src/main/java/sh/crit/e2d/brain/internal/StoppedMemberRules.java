@@ -41,7 +41,7 @@ final class StoppedMemberRules {
           .step(
               NodeStatus.JOINING,
               "etcd was stopped before it wrote the first entry of its log; the data is unusable",
-              new Step.MoveAside("uninitialised"));
+              new Step.MoveAside("uninitialised", 0));
     }
     return context
         .cluster()

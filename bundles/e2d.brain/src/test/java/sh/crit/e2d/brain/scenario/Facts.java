@@ -98,7 +98,7 @@ final class Facts {
   }
 
   private static <T> Fact<T> unknown(String why, Duration age) {
-    return new Fact.Unknown<>(why, "scenario", before(age));
+    return Fact.Unknown.failed(why, "scenario", before(age));
   }
 
   private ClusterSpec spec() {
@@ -230,10 +230,10 @@ final class Facts {
                 true, 4711, words.accept("adopted"), before(since), Optional.empty());
       }
       case "awaits-peers" ->
-          progress = new Vitals.Progress(4711, 60_000, 60_000, false, true, -1, -1);
-      case "loads" -> progress = new Vitals.Progress(4711, 60_000, 0, false, false, -1, -1);
-      case "hangs" -> progress = new Vitals.Progress(4711, 60_000, 60_000, true, true, -1, -1);
-      case "answers" -> progress = new Vitals.Progress(4711, 0, 0, true, true, 0, 0);
+          progress = new Vitals.Progress(4711, 60_000, 60_000, false, true, -1, -1, 0);
+      case "loads" -> progress = new Vitals.Progress(4711, 60_000, 0, false, false, -1, -1, 0);
+      case "hangs" -> progress = new Vitals.Progress(4711, 60_000, 60_000, true, true, -1, -1, 0);
+      case "answers" -> progress = new Vitals.Progress(4711, 0, 0, true, true, 0, 0, 0);
       case "ended" -> {
         EtcdExit.Reason reason = words.oneOf(EtcdExit.Reason.class);
         String detail = words.accept("saying") ? words.take("what it said") : "";
@@ -271,7 +271,15 @@ final class Facts {
   private void standing(StoreStanding.Verdict verdict, RestoreTrace trace) {
     restored =
         known(
-            new StoreStanding(verdict, "cluster c9", trace, Set.of(), Set.of(), true, ""),
+            new StoreStanding(
+                verdict,
+                "cluster c9",
+                trace,
+                Set.of(),
+                Set.of(),
+                true,
+                "",
+                StoreStanding.Finding.NONE),
             Duration.ZERO);
   }
 
@@ -389,7 +397,9 @@ final class Facts {
   private static QuorumLossState lost(Words words) {
     OptionalLong since = OptionalLong.of(before(Terms.ago(words)));
     return new QuorumLossState(
-        since, words.accept("recovery") ? Optional.of(Terms.recovery(words)) : Optional.empty());
+        since,
+        words.accept("recovery") ? Optional.of(Terms.recovery(words)) : Optional.empty(),
+        false);
   }
 
   private Map<String, Long> untold(Words words) {

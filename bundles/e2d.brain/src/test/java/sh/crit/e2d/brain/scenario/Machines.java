@@ -79,7 +79,14 @@ final class Machines {
   static StoreStanding recorded(Words words) {
     Set<String> ids = Terms.nodes(words).stream().map(n -> "m" + n).collect(Collectors.toSet());
     return new StoreStanding(
-        StoreStanding.Verdict.FREE, "cluster c9", RestoreTrace.NONE, Set.of(), ids, true, "");
+        StoreStanding.Verdict.FREE,
+        "cluster c9",
+        RestoreTrace.NONE,
+        Set.of(),
+        ids,
+        true,
+        "",
+        StoreStanding.Finding.NONE);
   }
 
   List<Placement> saved() {
@@ -89,7 +96,7 @@ final class Machines {
   PlatformReport report() {
     Fact<List<CloudMachine>> unknown =
         fails
-            ? new Fact.Unknown<>("throttled", "scenario", Facts.before(Duration.ZERO))
+            ? Fact.Unknown.failed("throttled", "scenario", Facts.before(Duration.ZERO))
             : PlatformReport.NONE.machines();
     return new PlatformReport(
         answers ? new Fact.Known<>(listed, "scenario", Facts.before(Duration.ZERO)) : unknown,

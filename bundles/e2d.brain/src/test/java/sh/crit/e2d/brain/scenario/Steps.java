@@ -60,7 +60,7 @@ final class Steps {
         String reason = words.take("a reason");
         yield words.accept("beside")
             ? new Step.MoveAside(reason, Terms.cluster(words))
-            : new Step.MoveAside(reason);
+            : new Step.MoveAside(reason, 0);
       }
       case "vote" -> new Step.Vote(Terms.ballot(words));
       case "found" -> new Step.Found(Terms.ballot(words));

@@ -13,6 +13,7 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.cluster.Rewind;
 
 /** The terms of facts: nodes, clusters, members, ballots, data, durations. */
@@ -140,7 +141,7 @@ final class Terms {
             .toList();
     String backup = words.accept("with") ? words.take("a backup") : "";
     long time = words.accept("timed") ? WALL : 0;
-    return new Ballot(Long.parseLong(head[0]), token, founders, backup, 0, time);
+    return new Ballot(Long.parseLong(head[0]), token, founders, backup, 0, time, RestoreTerms.NONE);
   }
 
   /** The backups that a node can read. */
@@ -192,7 +193,8 @@ final class Terms {
         Long.parseLong(last[0]),
         Long.parseLong(last[1]),
         time,
-        !words.accept("unverified"));
+        !words.accept("unverified"),
+        0);
   }
 
   /**

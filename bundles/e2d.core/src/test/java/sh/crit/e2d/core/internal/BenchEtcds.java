@@ -153,7 +153,8 @@ public class BenchEtcds implements EtcdClusterStub {
         storage,
         target,
         file.inUse(),
-        file.quota());
+        file.quota(),
+        95);
   }
 
   private static long id(String endpoint) {

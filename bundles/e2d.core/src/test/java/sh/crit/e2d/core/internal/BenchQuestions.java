@@ -27,8 +27,8 @@ public final class BenchQuestions implements QuestionsStub {
     String answer = answers.get(peer.name() + " " + topic + " " + text);
     return CompletableFuture.completedFuture(
         answer == null
-            ? new Reply(Outcome.UNKNOWN, "does not know this")
-            : new Reply(Outcome.ANSWERED, answer));
+            ? Reply.of(Outcome.UNKNOWN, "does not know this")
+            : Reply.of(Outcome.ANSWERED, answer));
   }
 
   @Override

@@ -7,11 +7,14 @@ import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Observations of a node in a cluster of three that hears no other. */
 public final class Observations {
@@ -48,10 +51,17 @@ public final class Observations {
         new LocalNode("n1", "i1", PEER_URL, CLIENT_URL, GOSSIP),
         new Observation.LocalEtcd(
             new EtcdProcessState(running, running ? 7 : 0, false, 1, lastExit),
-            new Fact.Known<>(data, "data directory", 9)),
+            new Fact.Known<>(data, "data directory", 9),
+            Vitals.NONE,
+            0),
         NodeState.NEW.withName("n1").withHeldData(true),
-        new Observation.Peers(new Fact.Known<>(List.of(), "discovery", 9), List.of(), List.of()),
-        new Fact.Unknown<>("nobody answers", "cluster", 9),
+        new Observation.Peers(
+            new Fact.Known<>(List.of(), "discovery", 9),
+            List.of(),
+            List.of(),
+            SuccessorSigns.NONE,
+            PlatformReport.NONE),
+        Fact.Unknown.failed("nobody answers", "cluster", 9),
         new Fact.Known<>(BackupState.NOT_CONFIGURED, "configuration", 9),
         Optional.empty(),
         0);

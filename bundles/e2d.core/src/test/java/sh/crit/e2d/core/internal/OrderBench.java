@@ -195,7 +195,9 @@ public final class OrderBench {
                 rewind,
                 0,
                 Optional.empty(),
-                Optional.of(heardVitals)),
+                Optional.of(heardVitals),
+                Optional.empty(),
+                Optional.empty()),
             scheduler.nanos() - ago.toNanos()));
   }
 

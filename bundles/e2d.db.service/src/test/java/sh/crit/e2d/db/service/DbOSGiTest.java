@@ -44,6 +44,7 @@ import sh.crit.e2d.db.test.WithEtcd;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
 
 /** Runs the packaged bundle in a real framework, used by a bundle that only has its API. */
@@ -109,7 +110,9 @@ class DbOSGiTest {
             MemberView.Status.HEALTHY,
             1,
             1,
-            Optional.empty());
+            Optional.empty(),
+            "",
+            "");
     NodeStatusView status =
         new NodeStatusView(
             "n1",
@@ -131,7 +134,17 @@ class DbOSGiTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            List.of());
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            WarningCode.OTHER.all(List.of()),
+            WarningCode.OTHER.all(List.of()),
+            Optional.empty().isPresent()
+                ? NodeStatusView.BackupHealth.OK
+                : NodeStatusView.BackupHealth.PENDING);
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),

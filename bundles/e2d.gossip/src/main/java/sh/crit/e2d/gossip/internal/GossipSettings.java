@@ -18,10 +18,6 @@ import sh.crit.e2d.api.model.HostPort;
  * @param plaintext whether nodes without a key are accepted as well
  */
 record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, boolean plaintext) {
-  /** For a node that accepts only nodes with the same security. */
-  GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey) {
-    this(bind, advertised, caKey, false);
-  }
 
   /** Asks no resolver, so any name but the usual one counts as open to other machines. */
   boolean isOnLoopback() {

@@ -49,10 +49,6 @@ record PeerMessage(Kind kind, long id, long heard, String topic, String text, By
     UNKNOWN
   }
 
-  PeerMessage(Kind kind, long id, long heard, String topic, String text) {
-    this(kind, id, heard, topic, text, ByteBuffer.allocate(0));
-  }
-
   /** Whether received bytes are a question or a reply and not a gossip message. */
   static boolean matches(byte[] bytes, int offset, int length) {
     return length > 0 && bytes[offset] == MARK;

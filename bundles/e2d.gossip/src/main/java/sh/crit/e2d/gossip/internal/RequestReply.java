@@ -1,6 +1,7 @@
 package sh.crit.e2d.gossip.internal;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -132,11 +133,11 @@ final class RequestReply implements Questions, AutoCloseable {
       route = routes.get(peer.instance());
     }
     if (route == null || !transport.reaches(route.peer())) {
-      return CompletableFuture.completedFuture(new Reply(Outcome.SILENT, "is unreachable"));
+      return CompletableFuture.completedFuture(Reply.of(Outcome.SILENT, "is unreachable"));
     }
     if (route.last().schema() < ANSWERS_SINCE) {
       return CompletableFuture.completedFuture(
-          new Reply(Outcome.UNKNOWN, "runs an earlier version of e2d that does not support this"));
+          Reply.of(Outcome.UNKNOWN, "runs an earlier version of e2d that does not support this"));
     }
     if (!PeerMessage.fits(text)) {
       throw new IllegalArgumentException("a request of more than " + MAX_BYTES + " bytes");
@@ -149,22 +150,24 @@ final class RequestReply implements Questions, AutoCloseable {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     pending.put(id, new Pending(to.peer(), reply));
     var _ = reply.whenComplete((value, failure) -> pending.remove(id));
-    PeerMessage question = new PeerMessage(Kind.QUESTION, id, to.last().sequence(), topic, text);
+    PeerMessage question =
+        new PeerMessage(
+            Kind.QUESTION, id, to.last().sequence(), topic, text, ByteBuffer.allocate(0));
     try {
       transport.send(to.peer(), question.encode());
     } catch (IOException e) {
-      reply.complete(new Reply(Outcome.SILENT, "is unreachable: " + e.getMessage()));
+      reply.complete(Reply.of(Outcome.SILENT, "is unreachable: " + e.getMessage()));
     }
     String late = "has not answered within " + timeout.toSeconds() + " s";
     return reply.completeOnTimeout(
-        new Reply(Outcome.SILENT, late), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        Reply.of(Outcome.SILENT, late), timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Ends the questions to peers that have left the group: they will not answer any more. */
   void viewChanged() {
     for (Pending question : pending.values()) {
       if (!transport.reaches(question.peer())) {
-        question.reply().complete(new Reply(Outcome.SILENT, "left the group without answering"));
+        question.reply().complete(Reply.of(Outcome.SILENT, "left the group without answering"));
       }
     }
   }
@@ -188,7 +191,7 @@ final class RequestReply implements Questions, AutoCloseable {
   public void close() {
     responders.close();
     for (Pending question : pending.values()) {
-      question.reply().complete(new Reply(Outcome.SILENT, "was asked by a node that is stopping"));
+      question.reply().complete(Reply.of(Outcome.SILENT, "was asked by a node that is stopping"));
     }
   }
 }

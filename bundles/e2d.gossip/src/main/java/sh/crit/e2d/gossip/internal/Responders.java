@@ -86,7 +86,7 @@ final class Responders implements AutoCloseable {
             asker,
             (from, question) -> {
               String text = responder.answer(from, question);
-              return PeerMessage.fits(text) ? new Reply(Outcome.ANSWERED, text) : tooLong();
+              return PeerMessage.fits(text) ? Reply.of(Outcome.ANSWERED, text) : tooLong();
             },
             inTurn));
   }
@@ -119,7 +119,7 @@ final class Responders implements AutoCloseable {
   void take(PeerMessage question, Supplier<Optional<NodeInfo>> from, Consumer<Reply> reply) {
     Entry entry = entries.get(question.topic());
     if (entry == null) {
-      reply.accept(new Reply(Outcome.UNKNOWN, "does not support this request"));
+      reply.accept(Reply.of(Outcome.UNKNOWN, "does not support this request"));
     } else if (entry.asker() == Asker.CLUSTER && !secured) {
       reply.accept(
           refused(
@@ -157,7 +157,7 @@ final class Responders implements AutoCloseable {
   }
 
   private static Reply refused(String why) {
-    return new Reply(Outcome.REFUSED, why);
+    return Reply.of(Outcome.REFUSED, why);
   }
 
   /** Interrupts the responders that are running. */

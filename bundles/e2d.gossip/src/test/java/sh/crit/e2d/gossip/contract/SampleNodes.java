@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -30,6 +31,14 @@ public final class SampleNodes {
         false,
         DataDescriptor.absent(),
         FoundingRecord.NONE,
+        Optional.empty(),
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -48,7 +57,15 @@ public final class SampleNodes {
         node.etcdRunning(),
         node.data(),
         node.founding(),
-        node.recovery());
+        node.recovery(),
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** A free port of that host. */

@@ -26,6 +26,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.Vitals;
 
@@ -54,7 +55,16 @@ class GossipMessageTest {
               List.of(new Member(-1, "a", List.of("https://10.0.2.15:2380"), List.of("u"), false)),
               ""),
           new FoundingRecord(
-              List.of(new Ballot(2, "t", List.of(new Ballot.Founder("a", "u")), "b0")), true),
+              List.of(
+                  new Ballot(
+                      2,
+                      "t",
+                      List.of(new Ballot.Founder("a", "u")),
+                      "b0",
+                      0,
+                      0,
+                      RestoreTerms.NONE)),
+              true),
           Optional.of(new RecoveryBallot(3, "p", "a", "u", -1, 6, Long.MAX_VALUE, "b1")),
           List.of(),
           Optional.of(Stance.PAUSED),
@@ -63,7 +73,10 @@ class GossipMessageTest {
           Optional.of(
               BackupState.holds(
                   new BackupState.Offer(
-                      "b8", 7, -1, 6, Long.MAX_VALUE, 1_766_000_000_000L, true))));
+                      "b8", 7, -1, 6, Long.MAX_VALUE, 1_766_000_000_000L, true, 0))),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
 
   @Test
   void aChoiceIsSentOnlyIfThereIsOne() throws IOException {

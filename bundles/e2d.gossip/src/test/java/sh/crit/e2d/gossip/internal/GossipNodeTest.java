@@ -38,7 +38,7 @@ class GossipNodeTest {
   private GossipNode launch(HostPort bind, HostPort advertised) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(bind, advertised, Optional.empty()),
+            new GossipSettings(bind, advertised, Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
@@ -79,7 +79,7 @@ class GossipNodeTest {
         };
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty()), slow, System::nanoTime);
+            new GossipSettings(address, address, Optional.empty(), false), slow, System::nanoTime);
     nodes.add(node);
     try {
       assertTrue(joining.await(20, TimeUnit.SECONDS));
@@ -138,7 +138,7 @@ class GossipNodeTest {
   private GossipNode launchSilent(HostPort address) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty()),
+            new GossipSettings(address, address, Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime,
             Duration.ofHours(1));

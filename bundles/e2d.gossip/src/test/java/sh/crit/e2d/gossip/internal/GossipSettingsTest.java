@@ -16,7 +16,7 @@ class GossipSettingsTest {
   void theListenerDecidesWhetherOtherMachinesCanReachIt(String bind, boolean onLoopback) {
     GossipSettings settings =
         new GossipSettings(
-            new HostPort(bind, 7980), new HostPort("127.0.0.1", 7980), Optional.empty());
+            new HostPort(bind, 7980), new HostPort("127.0.0.1", 7980), Optional.empty(), false);
 
     assertEquals(onLoopback, settings.isOnLoopback());
   }

@@ -68,7 +68,10 @@ class HostileNetworkTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(
-                address, address, secured ? Optional.of(authority.keyFile()) : Optional.empty()),
+                address,
+                address,
+                secured ? Optional.of(authority.keyFile()) : Optional.empty(),
+                false),
             secured ? authority.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     open.add(node);

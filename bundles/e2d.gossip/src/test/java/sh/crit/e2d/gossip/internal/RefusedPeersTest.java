@@ -49,7 +49,7 @@ class RefusedPeersTest {
   private GossipNode launch(String name, HostPort address, Optional<TestAuthority> authority) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, authority.map(TestAuthority::keyFile)),
+            new GossipSettings(address, address, authority.map(TestAuthority::keyFile), false),
             authority.map(TestAuthority::ofHolder).orElse(GossipCredentials.NONE),
             System::nanoTime);
     nodes.add(node);

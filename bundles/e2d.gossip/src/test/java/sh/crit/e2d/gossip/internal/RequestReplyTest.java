@@ -101,8 +101,8 @@ class RequestReplyTest {
     answerer.answer("echo", Asker.ANYBODY, text -> "<" + text + ">\näö\u0001");
     answerer.answer("other", Asker.CLUSTER, text -> "other");
 
-    assertEquals(new Reply(Outcome.ANSWERED, "<x?>\näö?"), ask("echo", "x\n").join());
-    assertEquals(new Reply(Outcome.ANSWERED, "other"), ask("other", "").join());
+    assertEquals(Reply.of(Outcome.ANSWERED, "<x?>\näö?"), ask("echo", "x\n").join());
+    assertEquals(Reply.of(Outcome.ANSWERED, "other"), ask("other", "").join());
   }
 
   @Test
@@ -116,7 +116,7 @@ class RequestReplyTest {
         });
 
     assertEquals(
-        new Reply(Outcome.REFUSED, "refused: no??ERROR ?[2J?forged"), ask("restore", "").join());
+        Reply.of(Outcome.REFUSED, "refused: no??ERROR ?[2J?forged"), ask("restore", "").join());
   }
 
   @Test
@@ -156,7 +156,7 @@ class RequestReplyTest {
     answerer.answer("echo", Asker.ANYBODY, text -> text).close();
 
     assertEquals(
-        new Reply(Outcome.UNKNOWN, "does not support this request"), ask("echo", "").join());
+        Reply.of(Outcome.UNKNOWN, "does not support this request"), ask("echo", "").join());
   }
 
   /** It would not understand the question, and log a warning. */
@@ -211,7 +211,7 @@ class RequestReplyTest {
     answerer.answer("bug", Asker.ANYBODY, text -> text.substring(9));
 
     assertEquals(
-        new Reply(Outcome.REFUSED, "refused: n3 restarts already"), ask("restart", "").join());
+        Reply.of(Outcome.REFUSED, "refused: n3 restarts already"), ask("restart", "").join());
     assertEquals(Outcome.REFUSED, ask("long", "").join().outcome());
     assertEquals(Outcome.REFUSED, ask("bug", "").join().outcome());
   }
@@ -264,7 +264,7 @@ class RequestReplyTest {
     assertEquals("other", ask("other", "").join().text());
     end.countDown();
     for (int i = 0; i < 100; i++) {
-      assertEquals(new Reply(Outcome.ANSWERED, "" + i), pieces.get(i).join());
+      assertEquals(Reply.of(Outcome.ANSWERED, "" + i), pieces.get(i).join());
     }
   }
 
@@ -353,7 +353,8 @@ class RequestReplyTest {
         });
     CompletableFuture<Reply> reply = ask("slow", "");
     PeerMessage forged =
-        new PeerMessage(PeerMessage.Kind.ANSWERED, sent.get(0).id(), 0, "", "forged");
+        new PeerMessage(
+            PeerMessage.Kind.ANSWERED, sent.get(0).id(), 0, "", "forged", ByteBuffer.allocate(0));
 
     asker.received(new Group.Peer(UUID.randomUUID()), forged);
     end.countDown();

@@ -68,7 +68,8 @@ class SecuredGossipContractTest extends GossipContractTest {
                 address,
                 credentials.equals(GossipCredentials.NONE)
                     ? Optional.empty()
-                    : Optional.of(authority.keyFile())),
+                    : Optional.of(authority.keyFile()),
+                false),
             credentials,
             System::nanoTime);
     return new Running(node, address, node::close);
@@ -134,7 +135,7 @@ class SecuredGossipContractTest extends GossipContractTest {
                 // Messages arrive before both are in one group, where they can ask each other.
                 each -> each.outcome() != Outcome.SILENT);
 
-    assertEquals(new Reply(Outcome.ANSWERED, "x1"), reply);
+    assertEquals(Reply.of(Outcome.ANSWERED, "x1"), reply);
     stop(ours.get(1));
     await()
         .atMost(PATIENCE)

@@ -24,10 +24,10 @@ public record BackupState(
     List<String> rejected,
     Optional<Choice> choice) {
   /** The store was not read yet, or does not answer. */
-  public static final BackupState UNKNOWN = new BackupState(Kind.UNKNOWN, Optional.empty());
+  public static final BackupState UNKNOWN = BackupState.of(Kind.UNKNOWN, Optional.empty());
 
   /** The store is being read, and has not failed. */
-  public static final BackupState READING = new BackupState(Kind.READING, Optional.empty());
+  public static final BackupState READING = BackupState.of(Kind.READING, Optional.empty());
 
   /** How a status says that its node waits for nothing but the reading of its own store. */
   public static final String STILL_READ = "it is still being read";
@@ -44,13 +44,13 @@ public record BackupState(
 
   /** No backup is configured. */
   public static final BackupState NOT_CONFIGURED =
-      new BackupState(Kind.NOT_CONFIGURED, Optional.empty());
+      BackupState.of(Kind.NOT_CONFIGURED, Optional.empty());
 
   /** The store was reached and has no backup. */
-  public static final BackupState EMPTY = new BackupState(Kind.EMPTY, Optional.empty());
+  public static final BackupState EMPTY = BackupState.of(Kind.EMPTY, Optional.empty());
 
   /** The operator wants a new and empty cluster, whatever is in the store. */
-  public static final BackupState DISREGARDED = new BackupState(Kind.DISREGARDED, Optional.empty());
+  public static final BackupState DISREGARDED = BackupState.of(Kind.DISREGARDED, Optional.empty());
 
   /** Kinds of later versions are read as unknown. */
   public BackupState {
@@ -61,14 +61,9 @@ public record BackupState(
     choice = choice == null ? Optional.empty() : choice;
   }
 
-  /** For a store about which the operator is not asked. */
-  public BackupState(Kind kind, Optional<Offer> newest, String store, List<String> rejected) {
-    this(kind, newest, store, rejected, Optional.empty());
-  }
-
   /** For a store of this node only, without rejected backups. */
-  public BackupState(Kind kind, Optional<Offer> newest) {
-    this(kind, newest, "", List.of());
+  public static BackupState of(Kind kind, Optional<Offer> newest) {
+    return new BackupState(kind, newest, "", List.of(), Optional.empty());
   }
 
   /** The same for a store that other nodes use too. */
@@ -123,7 +118,7 @@ public record BackupState(
 
   /** The store was reached and has at least this backup. */
   public static BackupState holds(Offer newest) {
-    return new BackupState(Kind.HOLDS, Optional.of(newest));
+    return BackupState.of(Kind.HOLDS, Optional.of(newest));
   }
 
   /** Whether there may be a backup that is not known yet. */
@@ -163,23 +158,6 @@ public record BackupState(
 
     public Offer {
       Objects.requireNonNull(id, "id");
-    }
-
-    /** A backup of a cluster that follows no known one. */
-    public Offer(
-        String id,
-        long revision,
-        long clusterId,
-        long term,
-        long index,
-        long time,
-        boolean verified) {
-      this(id, revision, clusterId, term, index, time, verified, 0);
-    }
-
-    /** A verified backup of unknown age. */
-    public Offer(String id, long revision, long clusterId, long term, long index) {
-      this(id, revision, clusterId, term, index, 0, true);
     }
 
     /**

@@ -42,27 +42,6 @@ public record Ballot(
     terms = terms == null ? RestoreTerms.NONE : terms;
   }
 
-  /** A proposal whose terms are not decided. */
-  public Ballot(
-      long number, String token, List<Founder> founders, String backup, long instead, long time) {
-    this(number, token, founders, backup, instead, time, RestoreTerms.NONE);
-  }
-
-  /** A proposal that keeps all leases of the backup. */
-  public Ballot(long number, String token, List<Founder> founders, String backup, long instead) {
-    this(number, token, founders, backup, instead, 0);
-  }
-
-  /** A proposal to start with a backup after all data was lost. */
-  public Ballot(long number, String token, List<Founder> founders, String backup) {
-    this(number, token, founders, backup, 0);
-  }
-
-  /** A proposal to start without data. */
-  public Ballot(long number, String token, List<Founder> founders) {
-    this(number, token, founders, "");
-  }
-
   /** The same proposal with its terms. */
   public Ballot with(RestoreTerms decided) {
     return new Ballot(number, token, founders, backup, instead, time, decided);

@@ -20,11 +20,6 @@ public record MachineInfo(
     placements = List.copyOf(placements);
   }
 
-  /** For a node that does not report {@code cluster.keepVolumes}. */
-  public MachineInfo(String id, String zone, Tenure tenure, List<Placement> placements) {
-    this(id, zone, tenure, placements, false);
-  }
-
   /** Whether a machine is there to stay. */
   public enum Tenure {
     /** Its platform is being asked for the first time. */

@@ -39,11 +39,6 @@ public record RestoreTerms(
     login = login == null ? "" : login;
   }
 
-  /** Terms that leave the Raft index and the users as they are. */
-  public RestoreTerms(Replay replay, long revision, long ageMillis, String leases) {
-    this(replay, revision, ageMillis, leases, 0, "");
-  }
-
   /**
    * The same terms for founders that all can raise the Raft index, which begins at the revision.
    */
@@ -53,7 +48,7 @@ public record RestoreTerms(
 
   /** The terms that give the same database as an earlier version of e2d makes. */
   public static RestoreTerms earlier(Replay replay) {
-    return new RestoreTerms(replay, 0, DERIVED, "");
+    return new RestoreTerms(replay, 0, DERIVED, "", 0, "");
   }
 
   /** Whether they were decided beside a founder with an earlier version of e2d. */

@@ -29,18 +29,6 @@ public record StoreStanding(
   /** There is no verdict yet, because the backups are still being listed. */
   public static final StoreStanding LISTING = of(Verdict.ASKING, "").with(Finding.UNLISTED);
 
-  /** A standing without a finding. */
-  public StoreStanding(
-      Verdict verdict,
-      String owner,
-      RestoreTrace trace,
-      Set<Long> replaced,
-      Set<String> machines,
-      boolean asked,
-      String rival) {
-    this(verdict, owner, trace, replaced, machines, asked, rival, Finding.NONE);
-  }
-
   /** What a verdict is based on, where that has lasting consequences. */
   public enum Finding {
     NONE,
@@ -75,7 +63,15 @@ public record StoreStanding(
 
   /** A verdict without details. */
   public static StoreStanding of(Verdict verdict, String owner) {
-    return new StoreStanding(verdict, owner, RestoreTrace.NONE, Set.of(), Set.of(), false, "");
+    return new StoreStanding(
+        verdict,
+        owner,
+        RestoreTrace.NONE,
+        Set.of(),
+        Set.of(),
+        false,
+        "",
+        StoreStanding.Finding.NONE);
   }
 
   /** The same for a node that has had to ask this owner or an earlier one. */

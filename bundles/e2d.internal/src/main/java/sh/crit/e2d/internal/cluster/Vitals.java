@@ -99,19 +99,7 @@ public record Vitals(
       long behindRevisions,
       long reachedFileLimit) {
     public static final Progress NONE =
-        new Progress(0, UNKNOWN, UNKNOWN, false, false, UNKNOWN, UNKNOWN);
-
-    /** An etcd that has room for more open files. */
-    public Progress(
-        long pid,
-        long silentMillis,
-        long idleMillis,
-        boolean served,
-        boolean answersPeers,
-        long behindMillis,
-        long behindRevisions) {
-      this(pid, silentMillis, idleMillis, served, answersPeers, behindMillis, behindRevisions, 0);
-    }
+        new Progress(0, UNKNOWN, UNKNOWN, false, false, UNKNOWN, UNKNOWN, 0);
   }
 
   /**

@@ -111,8 +111,8 @@ public interface Questions {
    */
   record Reply(Outcome outcome, String text, ByteBuffer bytes) {
     /** A reply without bytes. */
-    public Reply(Outcome outcome, String text) {
-      this(outcome, text, ByteBuffer.allocate(0));
+    public static Reply of(Outcome outcome, String text) {
+      return new Reply(outcome, text, ByteBuffer.allocate(0));
     }
   }
 

@@ -40,34 +40,6 @@ public record UsageView(
     notes = List.copyOf(notes);
   }
 
-  /** Without notes. */
-  public UsageView(
-      long revision,
-      String time,
-      long watchedSeconds,
-      Share total,
-      List<Share> parts,
-      Share rest,
-      List<Share> namespaces,
-      List<Share> busiestParts,
-      List<LargeKey> largestKeys,
-      List<BusyKey> busiestKeys,
-      long leases) {
-    this(
-        revision,
-        time,
-        watchedSeconds,
-        total,
-        parts,
-        rest,
-        namespaces,
-        busiestParts,
-        largestKeys,
-        busiestKeys,
-        leases,
-        List.of());
-  }
-
   /**
    * A group of keys.
    *

@@ -28,14 +28,4 @@ public record HealthChecksView(
     assessment = assessment == null ? Assessment.NONE : assessment;
     checks = List.copyOf(checks);
   }
-
-  /** Without an assessment. */
-  public HealthChecksView(boolean healthy, List<Check> checks, String sickness) {
-    this(healthy, checks, sickness, Assessment.NONE);
-  }
-
-  /** Without a sickness. */
-  public HealthChecksView(boolean healthy, List<Check> checks) {
-    this(healthy, checks, "");
-  }
 }

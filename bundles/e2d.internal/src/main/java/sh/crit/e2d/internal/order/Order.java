@@ -25,8 +25,8 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   private static final String FORCE = "force";
 
   /** An order with a backup before it, if backups are configured. */
-  public Order(Kind kind, String subject, String confirmation) {
-    this(kind, subject, confirmation, false);
+  public static Order of(Kind kind, String subject, String confirmation) {
+    return new Order(kind, subject, confirmation, false);
   }
 
   /** The same order with the confirmation of a plan. */
@@ -49,7 +49,9 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       case MOVE_LEADER -> new MoveLeader(named);
       case RESTART -> new Restart(named);
       case UPGRADE ->
-          Upgrade.isVersion(subject) ? new Upgrade(Optional.empty(), named) : new Upgrade(binary());
+          Upgrade.isVersion(subject)
+              ? new Upgrade(Optional.empty(), named)
+              : new Upgrade(binary(), Optional.empty());
       case DEFRAG -> new Defrag(all());
       case BOOTSTRAP -> new Bootstrap();
       case RECOVER -> new Recover(subject);
@@ -176,7 +178,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Pause() implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.PAUSE, "", "");
+      return Order.of(Kind.PAUSE, "", "");
     }
   }
 
@@ -184,7 +186,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Resume() implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.RESUME, "", "");
+      return Order.of(Kind.RESUME, "", "");
     }
   }
 
@@ -192,7 +194,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Leave() implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.LEAVE, "", "");
+      return Order.of(Kind.LEAVE, "", "");
     }
   }
 
@@ -200,7 +202,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Remove(String member) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.REMOVE, member, "");
+      return Order.of(Kind.REMOVE, member, "");
     }
   }
 
@@ -208,7 +210,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record MoveLeader(Optional<String> to) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.MOVE_LEADER, to.orElse(""), "");
+      return Order.of(Kind.MOVE_LEADER, to.orElse(""), "");
     }
   }
 
@@ -216,7 +218,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Restart(Optional<String> node) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.RESTART, node.orElse(""), "");
+      return Order.of(Kind.RESTART, node.orElse(""), "");
     }
   }
 
@@ -225,9 +227,6 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
    * it changes to the configured etcd.
    */
   public record Upgrade(Optional<Path> binary, Optional<String> version) implements Intent {
-    public Upgrade(Optional<Path> binary) {
-      this(binary, Optional.empty());
-    }
 
     /** Whether a word is a version like {@code 3.6} or {@code v3.6.17}, and so not a path. */
     public static boolean isVersion(String word) {
@@ -236,7 +235,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
 
     @Override
     public Order order() {
-      return new Order(Kind.UPGRADE, binary.map(Path::toString).or(() -> version).orElse(""), "");
+      return Order.of(Kind.UPGRADE, binary.map(Path::toString).or(() -> version).orElse(""), "");
     }
   }
 
@@ -244,7 +243,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Defrag(boolean all) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.DEFRAG, all ? ALL : "", "");
+      return Order.of(Kind.DEFRAG, all ? ALL : "", "");
     }
   }
 
@@ -252,7 +251,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Bootstrap() implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.BOOTSTRAP, "", "");
+      return Order.of(Kind.BOOTSTRAP, "", "");
     }
   }
 
@@ -260,7 +259,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Recover(String node) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.RECOVER, node, "");
+      return Order.of(Kind.RECOVER, node, "");
     }
   }
 
@@ -270,14 +269,9 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
       machines = List.copyOf(machines);
     }
 
-    /** Gives up everything that holds up a restore. */
-    public Forget() {
-      this(List.of());
-    }
-
     @Override
     public Order order() {
-      return new Order(Kind.FORGET, String.join(" ", machines), "");
+      return Order.of(Kind.FORGET, String.join(" ", machines), "");
     }
   }
 
@@ -285,7 +279,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Restore(String backup) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.RESTORE, backup, "");
+      return Order.of(Kind.RESTORE, backup, "");
     }
   }
 
@@ -293,7 +287,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Takeover(boolean force) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.TAKEOVER, force ? FORCE : "", "");
+      return Order.of(Kind.TAKEOVER, force ? FORCE : "", "");
     }
   }
 
@@ -301,7 +295,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
   public record Follow(Optional<String> url) implements Intent {
     @Override
     public Order order() {
-      return new Order(Kind.FOLLOW, url.orElse(""), "");
+      return Order.of(Kind.FOLLOW, url.orElse(""), "");
     }
   }
 
@@ -325,18 +319,6 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
         Pattern.compile(
             "--(all|overwrite)|--(key|prefix|namespace|resource|at|file)=(.*)", Pattern.DOTALL);
 
-    /** From the history. */
-    public Undelete(
-        String key,
-        String prefix,
-        String namespace,
-        String resource,
-        boolean all,
-        String at,
-        boolean overwrite) {
-      this(key, prefix, namespace, resource, all, at, overwrite, "");
-    }
-
     @Override
     public Order order() {
       String subject =
@@ -348,7 +330,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
               + word("at", at)
               + word("file", file)
               + (overwrite ? " --overwrite" : "");
-      return new Order(Kind.UNDELETE, subject.stripLeading(), "");
+      return Order.of(Kind.UNDELETE, subject.stripLeading(), "");
     }
 
     private static String word(String flag, String value) {

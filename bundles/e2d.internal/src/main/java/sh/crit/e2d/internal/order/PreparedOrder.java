@@ -17,8 +17,8 @@ public record PreparedOrder(String basis, List<String> effects, Action action, b
   }
 
   /** An order that needs a confirmation only if its kind does. */
-  public PreparedOrder(String basis, List<String> effects, Action action) {
-    this(basis, effects, action, false);
+  public static PreparedOrder of(String basis, List<String> effects, Action action) {
+    return new PreparedOrder(basis, effects, action, false);
   }
 
   /** The action of an order. */

@@ -75,24 +75,15 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       String boot,
       Map<String, String> members) {
     /** For a node that knows no machines, such as a companion. */
-    public static final Place UNKNOWN = new Place("", "", Map.of(), Set.of(), Duration.ZERO);
-
-    /** For a node that knows neither its kernel nor other members. */
-    public Place(
-        String address,
-        String fingerprint,
-        Map<String, String> present,
-        Set<String> gone,
-        Duration patience) {
-      this(
-          address,
-          fingerprint,
-          present,
-          gone,
-          patience,
-          "",
-          address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
-    }
+    public static final Place UNKNOWN =
+        new Place(
+            "",
+            "",
+            Map.of(),
+            Set.of(),
+            Duration.ZERO,
+            "",
+            "".isEmpty() ? Map.of() : Map.of("", ""));
   }
 
   /**
@@ -114,13 +105,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
       long startedMillis,
       Set<Mark> marks) {
     /** For a cluster that has nothing to tell. */
-    public static final Past NONE = new Past(false, false, "", 0, 0);
-
-    /** A past without marks. */
-    public Past(
-        boolean restored, boolean fromHere, String instead, long servedMillis, long startedMillis) {
-      this(restored, fromHere, instead, servedMillis, startedMillis, Set.of());
-    }
+    public static final Past NONE = new Past(false, false, "", 0, 0, Set.of());
 
     /** The same with other facts about a restore. */
     public Past withRestore(boolean restored, boolean fromHere, String instead) {

@@ -338,6 +338,7 @@ public final class OwnerProtocol {
             .filter(id -> !id.isEmpty())
             .collect(Collectors.toUnmodifiableSet()),
         inquiry.hasAsked(),
-        rivals.stream().map(Party::describe).findFirst().orElse(""));
+        rivals.stream().map(Party::describe).findFirst().orElse(""),
+        StoreStanding.Finding.NONE);
   }
 }

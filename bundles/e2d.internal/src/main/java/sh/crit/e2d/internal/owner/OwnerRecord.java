@@ -71,16 +71,11 @@ public record OwnerRecord(
       String answeredBy,
       long answeredMillis,
       boolean withoutQuorum) {
-    static final Exchange NONE = new Exchange(0, 0, List.of());
+    static final Exchange NONE = new Exchange(0, 0, List.of(), "", 0, false);
 
     public Exchange {
       rivals = List.copyOf(rivals);
       answeredBy = answeredBy == null ? "" : answeredBy;
-    }
-
-    /** An exchange that does not say who has answered. */
-    public Exchange(long asked, long answered, List<Party> rivals) {
-      this(asked, answered, rivals, "", 0, false);
     }
 
     /**
@@ -131,30 +126,6 @@ public record OwnerRecord(
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
   }
 
-  /** A record with only the fields that 1.0.0 knows. */
-  public OwnerRecord(
-      Party owner,
-      Map<String, String> fingerprints,
-      Reason reason,
-      long millis,
-      long timeline,
-      List<Party> replaced,
-      List<Party> mayReturn,
-      Exchange exchange) {
-    this(
-        owner,
-        fingerprints,
-        reason,
-        millis,
-        timeline,
-        replaced,
-        mayReturn,
-        exchange,
-        Map.of(),
-        Exchange.NONE,
-        Map.of());
-  }
-
   /**
    * Returns the record that counts. Earlier versions of e2d write only timelines, so a higher one
    * of another cluster makes the stored record stale. When that cluster began is not known then.
@@ -172,7 +143,10 @@ public record OwnerRecord(
                 history.timeline(),
                 history.ancestors(),
                 history.ancestors(),
-                Exchange.NONE));
+                Exchange.NONE,
+                Map.of(),
+                OwnerRecord.Exchange.NONE,
+                Map.of()));
   }
 
   /** Tells whether another cluster has replaced this one, and whether that has a backup yet. */

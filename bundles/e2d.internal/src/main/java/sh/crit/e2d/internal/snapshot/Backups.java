@@ -189,18 +189,6 @@ public interface Backups {
       Objects.requireNonNull(time, "time");
     }
 
-    /** A backup of a cluster that follows no known one. */
-    public Offer(
-        String id,
-        long revision,
-        Instant time,
-        boolean verified,
-        long clusterId,
-        long term,
-        long index) {
-      this(id, revision, time, verified, clusterId, term, index, 0);
-    }
-
     /** The same as nodes announce it to each other. */
     public BackupState.Offer announced() {
       return new BackupState.Offer(
@@ -219,11 +207,6 @@ public interface Backups {
   record Fetched(boolean hashed, long bytes, Optional<Instant> asOf) {
     public Fetched {
       Objects.requireNonNull(asOf, "asOf");
-    }
-
-    /** A database with content of an unknown time. */
-    public Fetched(boolean hashed, long bytes) {
-      this(hashed, bytes, Optional.empty());
     }
   }
 }

@@ -33,42 +33,6 @@ public record ExportView(
     notes = List.copyOf(notes);
   }
 
-  /** A state without the files of the control plane. */
-  public ExportView(
-      String file,
-      long bytes,
-      String state,
-      long revision,
-      String time,
-      long raisedRevision,
-      List<String> notes,
-      String clusterId,
-      String node) {
-    this(
-        file,
-        bytes,
-        state,
-        revision,
-        time,
-        raisedRevision,
-        notes,
-        clusterId,
-        node,
-        Optional.empty());
-  }
-
-  /** A state whose origin is not known. */
-  public ExportView(
-      String file,
-      long bytes,
-      String state,
-      long revision,
-      String time,
-      long raisedRevision,
-      List<String> notes) {
-    this(file, bytes, state, revision, time, raisedRevision, notes, "", "");
-  }
-
   /** The same state with the files of the control plane. */
   public ExportView with(ControlPlaneView files) {
     return new ExportView(

@@ -182,17 +182,7 @@ public interface Snapshots {
    * @param otherStore the URL of its store; empty if that is the cluster's own
    * @param note why it may not be the state at the wanted time, in one line; or empty
    */
-  record Target(String id, long revision, BackupView base, String otherStore, String note) {
-    /** A state without a note. */
-    public Target(String id, long revision, BackupView base, String otherStore) {
-      this(id, revision, base, otherStore, "");
-    }
-
-    /** A state in the cluster's own store. */
-    public Target(String id, long revision, BackupView base) {
-      this(id, revision, base, "");
-    }
-  }
+  record Target(String id, long revision, BackupView base, String otherStore, String note) {}
 
   /**
    * The state of backups.
@@ -220,32 +210,7 @@ public interface Snapshots {
       String provenTime,
       String currentTime,
       int warnings,
-      String changesOverdue) {
-    /** A state without overdue changes. */
-    public State(
-        String url,
-        BackupView newest,
-        String problem,
-        String nextTime,
-        String reach,
-        String provenTime,
-        String currentTime,
-        int warnings) {
-      this(url, newest, problem, nextTime, reach, provenTime, currentTime, warnings, "");
-    }
-
-    /** A state without warnings. */
-    public State(
-        String url,
-        BackupView newest,
-        String problem,
-        String nextTime,
-        String reach,
-        String provenTime,
-        String currentTime) {
-      this(url, newest, problem, nextTime, reach, provenTime, currentTime, 0);
-    }
-  }
+      String changesOverdue) {}
 
   /**
    * The result of a restore test.
@@ -269,12 +234,6 @@ public interface Snapshots {
       List<String> notes) {
     public Drill {
       notes = List.copyOf(notes);
-    }
-
-    /** A result without notes. */
-    public Drill(
-        BackupView backup, long revision, long keys, String hash, boolean compared, long millis) {
-      this(backup, revision, keys, hash, compared, millis, List.of());
     }
   }
 }

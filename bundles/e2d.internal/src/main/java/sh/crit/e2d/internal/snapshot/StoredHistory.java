@@ -78,12 +78,7 @@ public interface StoredHistory {
    * @param whose its cluster and the node that made it, in words
    */
   record FullBackup(
-      String id, long revision, Instant time, long timeline, long bytes, String whose) {
-    /** A backup of an unknown cluster. */
-    public FullBackup(String id, long revision, Instant time, long timeline, long bytes) {
-      this(id, revision, time, timeline, bytes, "an unknown cluster");
-    }
-  }
+      String id, long revision, Instant time, long timeline, long bytes, String whose) {}
 
   /** The revisions after one, up to and including another. */
   record Stretch(long after, long upTo) {}

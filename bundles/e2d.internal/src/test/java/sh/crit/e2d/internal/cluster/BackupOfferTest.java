@@ -10,9 +10,9 @@ class BackupOfferTest {
   /** Each node may have a store of its own, and only one has a backup of the restored cluster. */
   @Test
   void aRestoredClusterWinsAgainstItsPredecessorWhoseClockWasAhead() {
-    Offer predecessor = new Offer("b9", 7, 0xc1, 2, 9, 36_000_000, true);
+    Offer predecessor = new Offer("b9", 7, 0xc1, 2, 9, 36_000_000, true, 0);
     Offer restored = new Offer("b2", 99, 0xc2, 2, 4, 1000, true, 0xc1);
-    Offer stranger = new Offer("b2", 99, 0xc3, 2, 4, 1000, true);
+    Offer stranger = new Offer("b2", 99, 0xc3, 2, 4, 1000, true, 0);
 
     assertTrue(restored.isBetterThan(predecessor));
     assertFalse(predecessor.isBetterThan(restored));

@@ -84,7 +84,9 @@ class TriageTest {
         word.equals("up") ? MemberView.Status.HEALTHY : MemberView.Status.UNREACHABLE,
         0,
         0,
-        Optional.of(Stance.PAUSED).filter(any -> word.equals("paused")));
+        Optional.of(Stance.PAUSED).filter(any -> word.equals("paused")),
+        "",
+        "");
   }
 
   @ParameterizedTest

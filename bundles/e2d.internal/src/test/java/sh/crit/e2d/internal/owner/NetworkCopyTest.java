@@ -26,12 +26,22 @@ class NetworkCopyTest {
             1,
             List.of(),
             List.of(),
-            OwnerRecord.Exchange.NONE);
+            OwnerRecord.Exchange.NONE,
+            Map.of(),
+            OwnerRecord.Exchange.NONE,
+            Map.of());
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));
     Claimant.Place place =
-        new Claimant.Place(address, fingerprint, present, Set.of(), Duration.ofMinutes(5));
+        new Claimant.Place(
+            address,
+            fingerprint,
+            present,
+            Set.of(),
+            Duration.ofMinutes(5),
+            "",
+            address.isEmpty() ? Map.of() : Map.of(address, fingerprint));
     Claimant me =
         new Claimant(
             Party.of(0, 0, ""),

@@ -233,7 +233,7 @@ class OwnerProtocolTest {
   void aWrongClockDoesNotDecideWhichCameFirst(long daysWrong, long secondsUp, Finding expected) {
     Node next = successor();
     original.clockError = daysWrong * DAY;
-    original.past = new Past(false, false, "", 0, original.clock() - secondsUp * 1000);
+    original.past = new Past(false, false, "", 0, original.clock() - secondsUp * 1000, Set.of());
     assertEquals(Finding.NONE, original.turn().finding());
     next.turn();
     assertEquals(expected, original.turn().finding());
@@ -243,7 +243,7 @@ class OwnerProtocolTest {
   void anUndatedSuccessorStopsOnlyAStartOnTheRecordAlone() {
     store.history =
         new OwnerRecord.History(Party.of(0xc2, 1, ""), 3, List.of(Party.of(0xc1, 0, "")));
-    original.past = new Past(false, false, "", 0, millis);
+    original.past = new Past(false, false, "", 0, millis, Set.of());
     original.turn();
     new Node(0xc2, "y").turn();
     assertEquals(Finding.NONE, original.turn().finding());
@@ -309,7 +309,7 @@ class OwnerProtocolTest {
   @CsvSource({"true, SERVED_THROUGH", "false, NONE"})
   void aSilentSuccessorSettlesOnlyAStartThatTheStoreAllowed(boolean checked, Finding expected) {
     millis += 60_000;
-    Past started = new Past(false, false, "", 0, millis);
+    Past started = new Past(false, false, "", 0, millis, Set.of());
     successor();
     original.intent = Intent.ASK;
     original.past = checked ? started.with(Mark.CHECKED) : started;
@@ -322,7 +322,7 @@ class OwnerProtocolTest {
   @Test
   void aLaterClaimOfTheSuccessorDoesNotHideWhenItBegan() {
     Node next = successor();
-    original.past = new Past(false, false, "", 0, millis);
+    original.past = new Past(false, false, "", 0, millis, Set.of());
     millis += 60_000;
     next.term = RECOVERED;
     assertEquals(Verdict.OWNER, next.ask().verdict());

@@ -183,13 +183,20 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
   private int stop(Call call) throws E2dException, InterruptedException {
     NodeFiles files = context.checker().files(context.choice(call));
     Stopper.Stopped stopped = new Stopper(files).stop();
-    return context.answer(call, new Pids(stopped, files), StopReport.of(stopped, files) + "\n");
+    return context.answer(
+        call,
+        new Pids(
+            files.dataDir().toString(), stopped.appliance().orElse(0), stopped.etcd().orElse(0)),
+        StopReport.of(stopped, files) + "\n");
   }
 
   private int detach(Call call) throws E2dException, InterruptedException {
     NodeFiles files = context.checker().files(context.choice(call));
     Stopper.Stopped ended = new Stopper(files).detach();
-    return context.answer(call, new Pids(ended, files), StopReport.ofDetached(ended, files) + "\n");
+    return context.answer(
+        call,
+        new Pids(files.dataDir().toString(), ended.appliance().orElse(0), ended.etcd().orElse(0)),
+        StopReport.ofDetached(ended, files) + "\n");
   }
 
   /** Records which classes a start needs, when the appliance is installed. */

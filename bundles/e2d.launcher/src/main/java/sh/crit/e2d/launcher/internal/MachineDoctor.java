@@ -75,7 +75,7 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     List<Finding> findings =
         new ArrayList<>(ofConfiguration(node, context.node(choice).validate()));
     findings.add(ofDisk(node, checked));
-    LimitChecks limits = new LimitChecks(node, ProcessHandle.current().pid(), "this command");
+    LimitChecks limits = LimitChecks.of(node, ProcessHandle.current().pid(), "this command");
     findings.add(limits.memory(configuration.quotaBytes()));
     findings.add(limits.files());
     if (configuration.get(Keys.SNAPSHOT_FILE).isPresent()) {

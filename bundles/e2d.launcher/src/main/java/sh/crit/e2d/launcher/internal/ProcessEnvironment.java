@@ -35,7 +35,7 @@ public record ProcessEnvironment(
   /** The environment of this process. */
   public static ProcessEnvironment ofProcess() {
     return new ProcessEnvironment(
-        new ApplianceLayout(Path.of(System.getProperty("e2d.home", "."))),
+        ApplianceLayout.at(Path.of(System.getProperty("e2d.home", "."))),
         Path.of(System.getProperty("e2d.cwd", "")).toAbsolutePath(),
         System.getenv(),
         System.in,

@@ -8,11 +8,7 @@ final class StopReport {
   private StopReport() {}
 
   /** The answer in JSON, with 0 for a process that did not run. */
-  record Pids(String dataDir, long appliancePid, long etcdPid) {
-    Pids(Stopped stopped, NodeFiles files) {
-      this(files.dataDir().toString(), stopped.appliance().orElse(0), stopped.etcd().orElse(0));
-    }
-  }
+  record Pids(String dataDir, long appliancePid, long etcdPid) {}
 
   /** One line. */
   static String of(Stopped stopped, NodeFiles files) {

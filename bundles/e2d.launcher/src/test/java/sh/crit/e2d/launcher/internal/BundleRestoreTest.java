@@ -80,7 +80,7 @@ class BundleRestoreTest {
     PrintStream none = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(dir.resolve("home")),
+            ApplianceLayout.at(dir.resolve("home")),
             dir,
             Map.of("E2D_BUNDLE_PASSPHRASE", "\ufeffsecret\r"),
             InputStream.nullInputStream(),

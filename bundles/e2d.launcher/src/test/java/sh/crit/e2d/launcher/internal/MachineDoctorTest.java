@@ -64,7 +64,7 @@ class MachineDoctorTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(home),
+            ApplianceLayout.at(home),
             dir,
             Map.of(),
             new ByteArrayInputStream(yaml.getBytes(UTF_8)),

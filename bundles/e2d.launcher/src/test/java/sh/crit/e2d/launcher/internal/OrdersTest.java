@@ -38,7 +38,7 @@ class OrdersTest {
   private int run(String... words) {
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(CommandHeaders.install(directory.resolve("home"))),
+            ApplianceLayout.at(CommandHeaders.install(directory.resolve("home"))),
             directory,
             Map.of(),
             InputStream.nullInputStream(),

@@ -72,7 +72,7 @@ final class TestSources implements BundleSources {
 
   @Override
   public Snapshots.Target newest(Consumer<String> progress) {
-    return new Snapshots.Target(ID + "@50", 50, view());
+    return new Snapshots.Target(ID + "@50", 50, view(), "", "");
   }
 
   private BackupView view() {
@@ -91,7 +91,9 @@ final class TestSources implements BundleSources {
         "",
         "",
         "",
-        "");
+        "",
+        "",
+        false);
   }
 
   @Override

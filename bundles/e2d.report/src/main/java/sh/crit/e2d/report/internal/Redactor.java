@@ -32,15 +32,15 @@ final class Redactor {
   /** Nothing shows where the words of another program end, so the rest of the sentence goes. */
   private static final List<Rule> FOREIGN_WORDS =
       List.of(
-          new Rule(
+          Rule.of(
               "(?:(?<![\\w»)])'(?!s )|(?<![^\\s(:\\[])\"(?![\\s]|$)|\\{|\\(hex\\)|-----BEGIN).*",
               HIDDEN),
-          new Rule("(panic: (?:" + KNOWN_PANIC + ")?+).+", "$1" + HIDDEN),
-          new Rule("((?:[a-z]Key|\\bkey|\\bvalue)[:=]).+", "$1" + HIDDEN),
+          Rule.of("(panic: (?:" + KNOWN_PANIC + ")?+).+", "$1" + HIDDEN),
+          Rule.of("((?:[a-z]Key|\\bkey|\\bvalue)[:=]).+", "$1" + HIDDEN),
           // This is the output of the command for alerts.
-          new Rule("(ended with \\d+: ).*", "$1" + HIDDEN),
+          Rule.of("(ended with \\d+: ).*", "$1" + HIDDEN),
           // A complaint about a line of a file repeats what is written there.
-          new Rule("((?<![\\w:/.-])(?:[/«]\\S+|standard input):\\d+: ).*", "$1" + HIDDEN));
+          Rule.of("((?<![\\w:/.-])(?:[/«]\\S+|standard input):\\d+: ).*", "$1" + HIDDEN));
 
   private static final Pattern REJECTED =
       Pattern.compile("(?s)(.*?: ).*(; rejected, (?:the previous|and no) configuration[a-z ]*).*");
@@ -48,9 +48,9 @@ final class Redactor {
   private static final List<Rule> URLS =
       List.of(
           // Go's errors quote their URL before the reason.
-          new Rule(" \"(https?://[^\\s\"]*)\":", " $1:"),
-          new Rule("://\\S*@\\S*", "://" + HIDDEN),
-          new Rule("(://[\\w.:\\[\\]-]*+)[/?#]\\S+?(?=[:;,\"]?(?:\\s|$))", "$1/" + HIDDEN));
+          Rule.of(" \"(https?://[^\\s\"]*)\":", " $1:"),
+          Rule.of("://\\S*@\\S*", "://" + HIDDEN),
+          Rule.of("(://[\\w.:\\[\\]-]*+)[/?#]\\S+?(?=[:;,\"]?(?:\\s|$))", "$1/" + HIDDEN));
 
   /** No word, number or ID of e2d and etcd mixes so many letters and digits. */
   private static final Pattern TOKEN =
@@ -69,8 +69,8 @@ final class Redactor {
   private final Set<String> openPaths = new HashSet<>(Set.of("/proc", "/sys/fs/cgroup", "/health"));
 
   private record Rule(Pattern pattern, String replacement) {
-    Rule(String pattern, String replacement) {
-      this(Pattern.compile(pattern, Pattern.DOTALL), replacement);
+    static Rule of(String pattern, String replacement) {
+      return new Rule(Pattern.compile(pattern, Pattern.DOTALL), replacement);
     }
   }
 

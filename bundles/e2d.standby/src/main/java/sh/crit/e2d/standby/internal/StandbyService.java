@@ -66,7 +66,7 @@ final class StandbyService implements StandbyControl {
     HostedNode node = new HostedNode(host, services, files.home(), threads, this::wakeAll);
     StandbyStore store = new StandbyStore(services.replication(), threads, node::now, STORE);
     StandbyMemory memory = new StandbyMemory(new StandbyMemory.FileDisk(files.standby()));
-    this.parts = new StandbyParts(node, services.etcd(), store, memory);
+    this.parts = StandbyParts.of(node, services.etcd(), store, memory);
     this.standby = new Standby(parts);
     this.process =
         new GuardedProcess(services.process(), standby, host::endpoints, node::isChangingRole);

@@ -43,8 +43,7 @@ class FollowedBackupsTest {
     Backups own = slow.replication().backups(region.url());
 
     Backups backups =
-        new FollowedBackups(
-            new StandbyParts(parts.node(), parts.etcd(), slow, parts.memory()), own);
+        new FollowedBackups(StandbyParts.of(parts.node(), parts.etcd(), slow, parts.memory()), own);
 
     assertTrue(backups.newest().isPresent());
   }

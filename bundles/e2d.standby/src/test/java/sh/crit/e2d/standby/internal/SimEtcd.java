@@ -126,7 +126,7 @@ final class SimEtcd {
     List<String> alarms = full && honest ? List.of("memberID:1 alarm:NOSPACE") : List.of();
     long size = honest ? size() : 0;
     return new MemberStatus(
-        id, 1, 1, 1, 1, revision, size, false, "3.5.30", alarms, "", "", size, QUOTA);
+        id, 1, 1, 1, 1, revision, size, false, "3.5.30", alarms, "", "", size, QUOTA, 1);
   }
 
   History history() {

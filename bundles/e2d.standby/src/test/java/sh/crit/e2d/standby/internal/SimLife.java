@@ -48,7 +48,7 @@ final class SimLife implements StandbyNode, Replication {
           }
         };
     parts =
-        new StandbyParts(
+        StandbyParts.of(
             this,
             new SimCalls(region, machine, this),
             new StandbyStore(() -> Optional.of(this), patient, this::now, Duration.ZERO),
@@ -152,7 +152,8 @@ final class SimLife implements StandbyNode, Replication {
       public Optional<Offer> newest() throws E2dException {
         return store(url)
             .newest()
-            .map(b -> new Offer(b.id(), b.revision(), now(), true, b.history().clusterId(), 0, 0));
+            .map(b ->
+                new Offer(b.id(), b.revision(), now(), true, b.history().clusterId(), 0, 0, 0));
       }
 
       @Override
@@ -316,7 +317,7 @@ final class SimLife implements StandbyNode, Replication {
     }
     SimEtcd replaced = region.etcd;
     boolean wasStandby = replaced.role().filter(ClusterRole::isStandby).isPresent();
-    return new PreparedOrder(
+    return PreparedOrder.of(
         backup,
         List.of(),
         () -> {

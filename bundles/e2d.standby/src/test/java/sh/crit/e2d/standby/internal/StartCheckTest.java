@@ -62,7 +62,7 @@ class StartCheckTest {
             late,
             world::now,
             Duration.ZERO);
-    return new Standby(new StandbyParts(parts.node(), parts.etcd(), store, memory))
+    return new Standby(StandbyParts.of(parts.node(), parts.etcd(), store, memory))
         .isReadOnlyAtStart(EtcdLaunch.Mode.RESTART, List.of(), false);
   }
 
@@ -87,7 +87,7 @@ class StartCheckTest {
     threads.close();
     StandbyStore store =
         new StandbyStore(parts.store().service(), threads, world::now, Duration.ZERO);
-    Standby standby = new Standby(new StandbyParts(parts.node(), parts.etcd(), store, memory));
+    Standby standby = new Standby(StandbyParts.of(parts.node(), parts.etcd(), store, memory));
 
     E2dException e =
         assertThrows(

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
@@ -86,7 +87,10 @@ final class Answers {
       return Answer.json(
           false,
           new HealthChecksView(
-              false, List.of(new HealthChecksView.Check("appliance", false, NOT_READY))));
+              false,
+              List.of(new HealthChecksView.Check("appliance", false, NOT_READY)),
+              "",
+              Assessment.NONE));
     }
     HealthChecksView health = appliance.get().healthChecks();
     return Answer.json(health.healthy(), health);

@@ -27,6 +27,7 @@ import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.internal.keyspace.MassDeletions;
+import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.internal.node.ExplanationView;
@@ -35,6 +36,7 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.order.Order;
 import sh.crit.e2d.internal.order.OrderView;
 import sh.crit.e2d.internal.order.PastOrderView;
@@ -95,7 +97,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
             words,
             "2025-12-31T00:00:00Z",
             "2026-01-02T00:00:00Z",
-            2);
+            2,
+            "");
   }
 
   @Override
@@ -185,7 +188,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
                 "",
                 "",
                 1024,
-                1 << 20));
+                1 << 20,
+                20));
   }
 
   public volatile boolean servesMetrics = true;
@@ -242,7 +246,12 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         standby,
         ailments,
         restores,
-        companion);
+        companion,
+        WarningCode.OTHER.all(List.of(words)),
+        WarningCode.OTHER.all(List.of("not answering: " + words)),
+        Optional.empty().isPresent()
+            ? NodeStatusView.BackupHealth.OK
+            : NodeStatusView.BackupHealth.PENDING);
   }
 
   @Override
@@ -298,7 +307,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
             new Vitals.Disk(850, 0, ""),
             new Vitals.Processor(20, 2, false),
             new Vitals.Ram(1 << 30, 40, 4096),
-            new Vitals.Progress(7, 0, 0, true, true, 0, 0),
+            new Vitals.Progress(7, 0, 0, true, true, 0, 0, 0),
             Vitals.Crashes.NONE,
             List.of(new Vitals.Link("http://127.0.0.3:2380", List.of(), 2, -1500)),
             new Vitals.Comparison(1, 9, List.of(List.of(1L, 3L))));
@@ -348,7 +357,10 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public HealthChecksView healthChecks() {
     healthAsked.incrementAndGet();
     return new HealthChecksView(
-        healthy, List.of(new HealthChecksView.Check("quorum", healthy, "it is")));
+        healthy,
+        List.of(new HealthChecksView.Check("quorum", healthy, "it is")),
+        "",
+        Assessment.NONE);
   }
 
   @Override

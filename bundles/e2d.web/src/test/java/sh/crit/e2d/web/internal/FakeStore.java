@@ -23,7 +23,7 @@ public final class FakeStore implements Snapshots {
   public final AtomicInteger listed = new AtomicInteger();
   public volatile List<BackupView> stored = List.of();
   public volatile String failure = "";
-  public volatile State state = new State("file:///b", null, "", "", "", "", "");
+  public volatile State state = new State("file:///b", null, "", "", "", "", "", 0, "");
 
   /** A verified backup of the cluster c1. */
   public static BackupView backup(
@@ -44,7 +44,9 @@ public final class FakeStore implements Snapshots {
         "3.5.30",
         made,
         drilled,
-        problem);
+        problem,
+        "",
+        false);
   }
 
   volatile BackupOutlook outlook = BackupOutlook.UNKNOWN;

@@ -45,7 +45,8 @@ final class FakeUsage implements KeyUsage {
         parts,
         List.of(new UsageView.LargeKey("shop-key", 9)),
         List.of(new UsageView.BusyKey("shop-key", 1, 1)),
-        0);
+        0,
+        List.of());
   }
 
   private static Share share(String prefix, String resource, String namespace, long keys) {

@@ -220,11 +220,11 @@ class StatusPageTest {
   void writesThatAreStoredAsChangesAreNotCalledMissing() {
     sources.store.stored = List.of(FakeStore.backup("b", Instant.now(), 5, "", ""));
     sources.store.state =
-        new Snapshots.State("file:///b", null, "", "", "up to revision 9", "", "");
+        new Snapshots.State("file:///b", null, "", "", "up to revision 9", "", "", 0, "");
 
     browser.awaitText("#backups", "Later writes are stored as changes");
 
-    sources.store.state = new Snapshots.State("file:///b", null, "", "", "", "", "");
+    sources.store.state = new Snapshots.State("file:///b", null, "", "", "", "", "", 0, "");
     browser.awaitText("#backups", "Later writes are not in a full backup yet");
   }
 

@@ -17,11 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.gossip.Questions.Outcome;
@@ -89,7 +91,8 @@ class BackupSharingIT {
   private static NodeInfo claiming(String backup, HostPort gossip) {
     Ballot.Founder self = new Ballot.Founder("stranger", "http://" + gossip);
     FoundingRecord promise =
-        new FoundingRecord(List.of(new Ballot(1, "token", List.of(self), backup)), false);
+        new FoundingRecord(
+            List.of(new Ballot(1, "token", List.of(self), backup, 0, 0, RestoreTerms.NONE)), false);
     return new NodeInfo(
         self.name(),
         "instance",
@@ -103,6 +106,14 @@ class BackupSharingIT {
         false,
         DataDescriptor.absent(),
         promise,
+        Optional.empty(),
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -31,7 +31,7 @@ class CompletionTest {
         0,
         new Program(
                 new ProcessEnvironment(
-                    new ApplianceLayout(CommandHeaders.install(home)),
+                    ApplianceLayout.at(CommandHeaders.install(home)),
                     Path.of("/home/me"),
                     Map.of(),
                     InputStream.nullInputStream(),

@@ -54,7 +54,7 @@ class RemoteCommandsTest {
   void sendsOnlyWhatTheNodeNeeds(String typed, String sent) throws E2dException {
     ProcessEnvironment around =
         new ProcessEnvironment(
-            new ApplianceLayout(CommandHeaders.install(home)),
+            ApplianceLayout.at(CommandHeaders.install(home)),
             Path.of("/home/me"),
             Map.of(),
             InputStream.nullInputStream(),

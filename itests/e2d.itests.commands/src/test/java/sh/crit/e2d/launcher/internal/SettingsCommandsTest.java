@@ -29,7 +29,7 @@ class SettingsCommandsTest {
     Path file = Files.writeString(home.resolve("e2d.yaml"), "dataDir: " + data + "\n");
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream screen = new PrintStream(said, true, StandardCharsets.UTF_8);
-    ApplianceLayout layout = new ApplianceLayout(CommandHeaders.install(home));
+    ApplianceLayout layout = ApplianceLayout.at(CommandHeaders.install(home));
     ProcessEnvironment around =
         new ProcessEnvironment(
             layout, home, Map.of(), InputStream.nullInputStream(), screen, screen, false, false);

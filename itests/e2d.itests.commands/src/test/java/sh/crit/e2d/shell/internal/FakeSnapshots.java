@@ -56,7 +56,9 @@ public final class FakeSnapshots implements Snapshots {
           "3.5.30",
           "2026-01-02T03:05:00Z",
           "",
-          "");
+          "",
+          "",
+          false);
   public static final BackupView OLD =
       new BackupView(
           "snapshot.tar.gz",
@@ -73,7 +75,9 @@ public final class FakeSnapshots implements Snapshots {
           "",
           "",
           "",
-          "");
+          "",
+          "",
+          false);
 
   /** A file of another program that is not a backup. */
   public static final BackupView NOTES =
@@ -92,7 +96,9 @@ public final class FakeSnapshots implements Snapshots {
           "",
           "",
           "",
-          "s3://bucket/etcd: is no backup");
+          "s3://bucket/etcd: is no backup",
+          "",
+          false);
 
   public final List<String> calls = new CopyOnWriteArrayList<>();
   public final CountDownLatch interrupted = new CountDownLatch(1);
@@ -105,7 +111,7 @@ public final class FakeSnapshots implements Snapshots {
   public volatile List<String> progress = List.of();
   public volatile List<BackupView> backups = List.of(SEALED, OLD);
   public volatile State state =
-      new State("s3://bucket/etcd", SEALED, "", "2026-01-02T03:09:05Z", "", "", "");
+      new State("s3://bucket/etcd", SEALED, "", "2026-01-02T03:09:05Z", "", "", "", 0, "");
   public volatile E2dException refusal;
 
   @Override
@@ -149,7 +155,7 @@ public final class FakeSnapshots implements Snapshots {
   public Drill drill(String id, Consumer<String> progress) throws E2dException {
     called("drill " + id);
     work(progress);
-    return new Drill(SEALED, 4716, 12, "1f2e3d4c", true, 12_345);
+    return new Drill(SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
   }
 
   @Override
@@ -176,7 +182,7 @@ public final class FakeSnapshots implements Snapshots {
   @Override
   public Target find(String id, Instant at) throws E2dException {
     called("find " + id + " " + at);
-    return new Target(at == null ? id : "4@77", 77, SEALED);
+    return new Target(at == null ? id : "4@77", 77, SEALED, "", "");
   }
 
   @Override

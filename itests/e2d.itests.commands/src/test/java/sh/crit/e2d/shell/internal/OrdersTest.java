@@ -105,7 +105,7 @@ class OrdersTest {
   })
   void eachOrderReachesTheApplianceAsItWasTyped(
       String typed, Kind kind, String subject, String confirmation) throws IOException {
-    List<Order> one = List.of(new Order(kind, subject, confirmation));
+    List<Order> one = List.of(Order.of(kind, subject, confirmation));
     Client.Reply reply = command(words(typed));
     assertEquals(0, reply.exitCode(), reply.err());
     assertEquals(one, appliance.orders);
@@ -191,7 +191,7 @@ class OrdersTest {
     String confirming = shown.substring(shown.indexOf("e2d remove")).replace("e2d r", "e2d:r");
     appliance.orderAnswer = SampleViews.done("an order");
     assertEquals(new Client.Reply(0, line(confirming).out(), ""), line(confirming));
-    assertEquals(new Order(Kind.REMOVE, name, "001e05"), appliance.orders.get(1));
+    assertEquals(Order.of(Kind.REMOVE, name, "001e05"), appliance.orders.get(1));
     assertEquals(0, appliance.shutdowns.get());
   }
 

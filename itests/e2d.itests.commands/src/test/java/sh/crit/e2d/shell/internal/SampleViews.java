@@ -7,12 +7,14 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.PluginView;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.order.OrderView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
@@ -28,7 +30,9 @@ public final class SampleViews {
           MemberView.Status.HEALTHY,
           4711,
           20_480,
-          Optional.of(Stance.ACTIVE));
+          Optional.of(Stance.ACTIVE),
+          "",
+          "");
   public static final MemberView UNSTARTED =
       new MemberView(
           "",
@@ -39,7 +43,9 @@ public final class SampleViews {
           MemberView.Status.UNSTARTED,
           0,
           0,
-          Optional.of(Stance.PAUSED));
+          Optional.of(Stance.PAUSED),
+          "",
+          "");
 
   public static final Ailment SLOW =
       new Ailment("alpha", Ailment.Cause.SLOW_DISK, "the disk of alpha is slow", "replace it");
@@ -47,7 +53,7 @@ public final class SampleViews {
   private SampleViews() {}
 
   public static NodeStatusView running() {
-    return running(new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true));
+    return running(new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05Z", true, 0));
   }
 
   public static NodeStatusView running(NodeStatusView.SnapshotView backup) {
@@ -83,7 +89,17 @@ public final class SampleViews {
                 "",
                 true)),
         List.of(),
-        List.of(warning));
+        List.of(warning),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        WarningCode.OTHER.all(List.of()),
+        WarningCode.OTHER.all(List.of(warning)),
+        Optional.of(backup).isPresent()
+            ? NodeStatusView.BackupHealth.OK
+            : NodeStatusView.BackupHealth.PENDING);
   }
 
   public static NodeStatusView waiting() {
@@ -107,7 +123,17 @@ public final class SampleViews {
         Optional.empty(),
         List.of(),
         List.of("2 more nodes with the cluster token of this one"),
-        List.of());
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        WarningCode.OTHER.all(List.of("2 more nodes with the cluster token of this one")),
+        WarningCode.OTHER.all(List.of()),
+        Optional.empty().isPresent()
+            ? NodeStatusView.BackupHealth.OK
+            : NodeStatusView.BackupHealth.PENDING);
   }
 
   /** The result of discovery, or a problem instead. */
@@ -207,7 +233,7 @@ public final class SampleViews {
   }
 
   public static Snapshots.Drill drilled() {
-    return new Snapshots.Drill(FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345);
+    return new Snapshots.Drill(FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
   }
 
   public static HealthChecksView health(boolean healthy) {
@@ -215,6 +241,8 @@ public final class SampleViews {
         healthy,
         List.of(
             new HealthChecksView.Check("etcd", true, "answers in 3 ms"),
-            new HealthChecksView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")));
+            new HealthChecksView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")),
+        "",
+        Assessment.NONE);
   }
 }

@@ -253,7 +253,7 @@ class SnapshotCommandsTest {
   void problemIsAFailure() throws IOException {
     assertEquals(0, command("snapshot", "status").exitCode());
     snapshots.state =
-        new Snapshots.State("s3://bucket/etcd", null, "access is denied", "", "", "", "");
+        new Snapshots.State("s3://bucket/etcd", null, "access is denied", "", "", "", "", 0, "");
     for (Client.Reply reply : List.of(command("snapshot", "status"), line("snapshot status"))) {
       assertEquals(1, reply.exitCode());
       assertTrue(reply.out().startsWith("problem        access is denied\n"), reply.out());

@@ -20,6 +20,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 /** Decision makers with typical mistakes, which the simulator must detect. */
 enum BrokenBrains implements DecisionMaker {
@@ -28,7 +29,15 @@ enum BrokenBrains implements DecisionMaker {
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
       boolean bored = isEmpty(seen) && seen.cluster().value().isEmpty();
-      Ballot own = new Ballot(1, "own-" + seen.self().instance(), List.of(seen.self().founder()));
+      Ballot own =
+          new Ballot(
+              1,
+              "own-" + seen.self().instance(),
+              List.of(seen.self().founder()),
+              "",
+              0,
+              0,
+              RestoreTerms.NONE);
       return bored ? Optional.of(new Step.Found(own)) : right.step();
     }
   },
@@ -43,7 +52,9 @@ enum BrokenBrains implements DecisionMaker {
         return right.step();
       }
       String token = "own-" + seen.self().instance();
-      Ballot own = new Ballot(1, token, List.of(seen.self().founder()), backup.get());
+      Ballot own =
+          new Ballot(
+              1, token, List.of(seen.self().founder()), backup.get(), 0, 0, RestoreTerms.NONE);
       boolean ready = right.memory().restoreProgress().prepared().equals(token);
       return Optional.of(ready ? new Step.Found(own) : new Step.Prepare(own));
     }
@@ -95,7 +106,7 @@ enum BrokenBrains implements DecisionMaker {
       boolean data = seen.etcd().data().value().filter(d -> d.isIntact()).isPresent();
       boolean others = seen.peers().sightings().stream().anyMatch(s -> s.info().etcdRunning());
       return !seen.etcd().running() && data && others
-          ? Optional.of(new Step.MoveAside("useless"))
+          ? Optional.of(new Step.MoveAside("useless", 0))
           : right.step();
     }
   },
@@ -142,7 +153,14 @@ enum BrokenBrains implements DecisionMaker {
           spec.bootstrapTimeout(),
           Duration.ofSeconds(3),
           spec.presence(),
-          spec.readingLifetime());
+          false,
+          spec.readingLifetime(),
+          false,
+          true,
+          true,
+          "",
+          false,
+          false);
     }
   },
 

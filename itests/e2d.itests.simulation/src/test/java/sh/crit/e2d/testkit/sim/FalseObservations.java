@@ -5,12 +5,14 @@ import java.util.Optional;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Observations as the broken brains misread them. */
 final class FalseObservations {
@@ -43,11 +45,11 @@ final class FalseObservations {
   }
 
   private static BackupState oldestFirst(BackupState state) {
-    return new BackupState(
+    return BackupState.of(
         state.kind(),
         state
             .newest()
-            .map(o -> new BackupState.Offer(o.id(), 0, 0, 0, 0, -o.time(), o.verified())));
+            .map(o -> new BackupState.Offer(o.id(), 0, 0, 0, 0, -o.time(), o.verified(), 0)));
   }
 
   private static PeerSighting oldestFirst(PeerSighting sighting) {
@@ -71,7 +73,10 @@ final class FalseObservations {
             i.stance(),
             i.rewind(),
             i.letGoBy(),
-            i.backup().map(FalseObservations::oldestFirst)),
+            i.backup().map(FalseObservations::oldestFirst),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         sighting.heardNanos());
   }
 
@@ -90,7 +95,7 @@ final class FalseObservations {
             process.running(), process.pid(), process.adopted(), process.sinceNanos(), exit);
     return new Observation(
         seen.self(),
-        new Observation.LocalEtcd(believed, seen.etcd().data()),
+        new Observation.LocalEtcd(believed, seen.etcd().data(), Vitals.NONE, 0),
         seen.state(),
         seen.peers(),
         seen.cluster(),
@@ -121,7 +126,11 @@ final class FalseObservations {
             state.promisedTo(),
             state.placements()),
         new Observation.Peers(
-            seen.peers().discovered(), sightings, seen.peers().heartbeats(), seen.peers().signs()),
+            seen.peers().discovered(),
+            sightings,
+            seen.peers().heartbeats(),
+            seen.peers().signs(),
+            PlatformReport.NONE),
         seen.cluster(),
         backup,
         seen.lastStep(),

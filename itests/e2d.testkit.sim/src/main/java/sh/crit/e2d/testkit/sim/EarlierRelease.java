@@ -1,5 +1,7 @@
 package sh.crit.e2d.testkit.sim;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.internal.cluster.MachineInfo;
@@ -18,7 +20,8 @@ final class EarlierRelease {
   /** Returns a message as 1.0.0 sends or reads it. */
   static NodeInfo gossipOfFirstRelease(NodeInfo n) {
     return withoutOwner(
-        n, n.machine().map(m -> new MachineInfo(m.id(), m.zone(), m.tenure(), m.placements())));
+        n,
+        n.machine().map(m -> new MachineInfo(m.id(), m.zone(), m.tenure(), m.placements(), false)));
   }
 
   private static NodeInfo withoutOwner(NodeInfo n, Optional<MachineInfo> machine) {
@@ -62,6 +65,9 @@ final class EarlierRelease {
         r.timeline(),
         r.replaced(),
         r.mayReturn(),
-        new OwnerRecord.Exchange(e.asked(), e.answered(), e.rivals()));
+        new OwnerRecord.Exchange(e.asked(), e.answered(), e.rivals(), "", 0, false),
+        Map.of(),
+        new OwnerRecord.Exchange(0, 0, List.of(), "", 0, false),
+        Map.of());
   }
 }

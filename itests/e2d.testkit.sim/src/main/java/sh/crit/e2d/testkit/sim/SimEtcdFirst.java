@@ -23,7 +23,8 @@ record SimEtcdFirst(Simulation sim, EtcdHost host, SimDisk.DiskContent disk) {
         && (sim.variant().has(Variant.Flaw.STARTS_UNASKED) || isAllowed(permit.get()))) {
       sim.world().note("n%d etcd first", host.node() + 1);
       sim.invariants().starting(host);
-      host.start(new EtcdLaunch(data.get().name(), EtcdLaunch.Mode.RESTART, List.of(), ""));
+      host.start(
+          new EtcdLaunch(data.get().name(), EtcdLaunch.Mode.RESTART, List.of(), "", false, ""));
     }
   }
 

@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.gossip.Questions;
 final class SimQuestions implements Questions {
   @Override
   public CompletableFuture<Reply> ask(NodeInfo peer, String topic, String text, Duration timeout) {
-    return CompletableFuture.completedFuture(new Reply(Outcome.UNKNOWN, "answers no questions"));
+    return CompletableFuture.completedFuture(Reply.of(Outcome.UNKNOWN, "answers no questions"));
   }
 
   @Override

@@ -94,7 +94,7 @@ final class SimRestorer implements Restorer {
         newest()
             .map(BackupState.Offer::id)
             .orElseThrow(() -> failure(ErrorCode.NOT_FOUND, "there is no backup"));
-    return new Known(id, "then", 1, 1, true);
+    return new Known(id, "then", 1, 1, true, "", "", Optional.empty());
   }
 
   @Override

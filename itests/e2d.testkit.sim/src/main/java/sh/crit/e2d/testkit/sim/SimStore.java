@@ -196,7 +196,7 @@ final class SimStore {
   private void keep(int node, MemberData data, int index) {
     made++;
     String id = "b%06d-%s".formatted(made, Ids.brief(data.clusterId()));
-    Offer offer = new Offer(id, index, data.clusterId(), data.lastTerm(), index, made, verified);
+    Offer offer = new Offer(id, index, data.clusterId(), data.lastTerm(), index, made, verified, 0);
     kept.computeIfAbsent(place(node), p -> new ArrayList<>()).add(offer);
     versions.put(id, data.version());
     writers.add(node);

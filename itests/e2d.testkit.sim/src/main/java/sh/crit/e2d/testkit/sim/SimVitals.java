@@ -158,7 +158,8 @@ final class SimVitals implements VitalsSource {
         before.served() || etcd.serves() || (etcd.booted() && etcd.hangs()),
         etcd.booted(),
         lasting(behind, before.behindMillis()),
-        behind ? revisionToReach - etcd.data().revision() : 0);
+        behind ? revisionToReach - etcd.data().revision() : 0,
+        0);
   }
 
   private static long lasting(boolean holds, long millis) {

@@ -23,6 +23,7 @@ import sh.crit.e2d.internal.cluster.FoundingNames;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 /**
  * All nodes agree on one list of founders before any of them starts etcd (situations 1 and 13).
@@ -289,7 +290,8 @@ public final class Founding {
             list,
             backup,
             BackupChoice.instead(context),
-            BackupChoice.time(context, backup, list));
+            BackupChoice.time(context, backup, list),
+            RestoreTerms.NONE);
     if (!keepsPromises(context, next)) {
       return builder.wait(
           NodeStatus.FOUNDING,

@@ -160,7 +160,7 @@ public final class InPlaceRestore {
                     m -> context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
         .map(r ->
             new DecisionBuilder(context, Situation.RESTORE_ORDERED)
-                .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way")));
+                .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way", 0)));
   }
 
   private static boolean holds(DataDescriptor data, Rewind rewind) {

@@ -68,7 +68,7 @@ public final class Recovery {
       boolean reading = !QuorumLossDetector.unread(context).isEmpty();
       return memory.withQuorumLoss(
           reading
-              ? new QuorumLossState(memory.quorumLoss().sinceNanos(), Optional.empty())
+              ? new QuorumLossState(memory.quorumLoss().sinceNanos(), Optional.empty(), false)
               : QuorumLossState.NONE);
     }
     long now = context.nowNanos();
@@ -400,7 +400,7 @@ public final class Recovery {
         ? builder.step(
             NodeStatus.RESTORING,
             reason + ", and backup " + own.get().backup() + " is more recent",
-            new Step.MoveAside(Step.MoveAside.BEHIND_BACKUP))
+            new Step.MoveAside(Step.MoveAside.BEHIND_BACKUP, 0))
         : builder.step(NodeStatus.STARTING, reason, new Step.Recover(own.get()));
   }
 

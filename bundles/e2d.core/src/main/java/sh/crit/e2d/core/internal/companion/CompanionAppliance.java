@@ -140,34 +140,35 @@ public final class CompanionAppliance implements NodeService {
     ClusterView view = last.view();
     List<Notice> warnings = warnings(last);
     return new NodeStatusView(
-            setup.name(),
-            view.state(),
-            view.reason(),
-            clusterId(view),
-            view.last().map(all -> (int) all.voters()).orElse(0),
-            last.members(),
-            view.leader(),
-            view.own().map(MemberStatus::version).orElse(""),
-            0,
-            false,
-            view.peerUrl(),
-            view.source(),
-            "",
-            false,
-            List.of(setup.name()),
-            List.of(),
-            backups.newest(),
-            last.certificates(),
-            List.of(),
-            Notice.messages(warnings),
-            Notice.messages(view.alarms()),
-            Optional.empty(),
-            last.ailments(),
-            restores(),
-            Optional.of(
-                setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)))
-        .withCodes(view.waits(), warnings)
-        .withBackups(backups.of(clusterId(view)));
+        setup.name(),
+        view.state(),
+        view.reason(),
+        clusterId(view),
+        view.last().map(all -> (int) all.voters()).orElse(0),
+        last.members(),
+        view.leader(),
+        view.own().map(MemberStatus::version).orElse(""),
+        0,
+        false,
+        view.peerUrl(),
+        view.source(),
+        "",
+        false,
+        List.of(setup.name()),
+        List.of(),
+        backups.newest(),
+        last.certificates(),
+        List.of(),
+        Notice.messages(warnings),
+        Notice.messages(view.alarms()),
+        Optional.empty(),
+        last.ailments(),
+        restores(),
+        Optional.of(
+            setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)),
+        view.waits(),
+        warnings,
+        backups.of(clusterId(view)));
   }
 
   /** After the loss of the cluster, the history of its backups tells what to restore. */

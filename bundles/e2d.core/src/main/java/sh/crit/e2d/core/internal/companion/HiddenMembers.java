@@ -46,6 +46,8 @@ final class HiddenMembers {
         MemberView.Status.UNKNOWN,
         0,
         0,
-        member.stance());
+        member.stance(),
+        "",
+        "");
   }
 }

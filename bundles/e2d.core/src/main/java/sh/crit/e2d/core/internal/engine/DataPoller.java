@@ -168,6 +168,6 @@ final class DataPoller {
   }
 
   private Fact<DataDescriptor> unknown(String reason) {
-    return new Fact.Unknown<>(reason, "data directory", scheduler.nanos());
+    return Fact.Unknown.failed(reason, "data directory", scheduler.nanos());
   }
 }

@@ -79,7 +79,7 @@ final class EtcdRestart {
   }
 
   private void start(String name) throws E2dException {
-    parts.process().start(new EtcdLaunch(name, EtcdLaunch.Mode.RESTART, List.of(), ""));
+    parts.process().start(new EtcdLaunch(name, EtcdLaunch.Mode.RESTART, List.of(), "", false, ""));
   }
 
   /** Why the new version does not start. Empty when it serves, or runs and makes no progress. */

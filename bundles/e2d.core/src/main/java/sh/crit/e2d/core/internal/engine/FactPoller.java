@@ -32,7 +32,7 @@ final class FactPoller<T> {
     this.scheduler = scheduler;
     this.source = source;
     this.onNews = onNews;
-    this.fact = new Fact.Unknown<>("not checked yet", source, scheduler.nanos());
+    this.fact = Fact.Unknown.failed("not checked yet", source, scheduler.nanos());
   }
 
   /** Says that an answer takes as long as the data is large. */
@@ -99,7 +99,7 @@ final class FactPoller<T> {
       fact =
           result.ok()
               ? new Fact.Known<>(result.value(), source, since)
-              : new Fact.Unknown<>(EngineErrors.line(result.failure()), source, since);
+              : Fact.Unknown.failed(EngineErrors.line(result.failure()), source, since);
     }
     if (awaited || again || !fact.saysTheSame(before)) {
       onNews.run();

@@ -117,7 +117,7 @@ final class Observer {
       data.started();
       storeFailed = false;
       // From now on there are new backups, so the store must be read again when one is needed.
-      backup.reset(new Fact.Unknown<>("not checked yet", "backup store", now.sinceNanos()));
+      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", now.sinceNanos()));
     } else {
       data.changed();
     }
@@ -213,7 +213,7 @@ final class Observer {
     ownerLives =
         standing.value().filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN).isPresent();
     if (lived && !ownerLives) {
-      backup.reset(new Fact.Unknown<>("not checked yet", "backup store", standing.atNanos()));
+      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", standing.atNanos()));
     }
   }
 
@@ -228,7 +228,7 @@ final class Observer {
     Fact<BackupState> fact = backup.fact();
     boolean reading = readsBackups && !storeFailed && fact.value().isEmpty();
     if (storeReading.hangs(reading, reading ? parts.restorer().progress() : 0, now)) {
-      return new Fact.Unknown<>(StoreReading.HANGS, fact.source(), fact.atNanos());
+      return Fact.Unknown.failed(StoreReading.HANGS, fact.source(), fact.atNanos());
     }
     return reading
         ? new Fact.Unknown<>(BackupState.STILL_READ, fact.source(), fact.atNanos(), true)

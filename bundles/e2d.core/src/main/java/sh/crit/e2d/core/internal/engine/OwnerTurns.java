@@ -110,7 +110,7 @@ final class OwnerTurns {
     if (!isSilent()) {
       return last;
     }
-    return new Fact.Unknown<>(
+    return Fact.Unknown.failed(
         failingSince.isPresent() ? turns.fact().problem() : "it does not answer",
         SOURCE,
         scheduler.nanos());

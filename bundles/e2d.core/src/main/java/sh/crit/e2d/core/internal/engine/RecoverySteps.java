@@ -85,7 +85,9 @@ final class RecoverySteps {
     List<RecoveryRecord> records = new ArrayList<>(Recoveries.of(run.state(), data));
     records.add(new RecoveryRecord(data.clusterId(), data.lastTerm(), data.index(), others));
     run.save(run.state().withRecoveries(records));
-    parts.process().start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RECOVER, List.of(), ""));
+    parts
+        .process()
+        .start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RECOVER, List.of(), "", false, ""));
   }
 
   /**

@@ -71,7 +71,7 @@ public final class RestoreOffers {
             .filter(offer -> !offer.decided() && state.rewind().filter(offer::isSame).isEmpty())
             .toList();
     if (offers.isEmpty()) {
-      confirmed.reset(new Fact.Unknown<>("no restore was requested", "gossip", 0));
+      confirmed.reset(Fact.Unknown.failed("no restore was requested", "gossip", 0));
       warned = false;
       return heard;
     }

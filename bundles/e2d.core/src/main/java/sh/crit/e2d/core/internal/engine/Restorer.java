@@ -81,10 +81,6 @@ public interface Restorer {
       String problem,
       String etcdVersion,
       Optional<Snapshots.Target> found) {
-    /** A backup without a problem. */
-    public Known(String id, String time, long revision, long bytes, boolean verified) {
-      this(id, time, revision, bytes, verified, "", "", Optional.empty());
-    }
 
     /**
      * Returns the lines of a plan that say whose data it is.

@@ -62,7 +62,12 @@ final class StartSteps {
             .process()
             .start(
                 new EtcdLaunch(
-                    run.name(), EtcdLaunch.Mode.FOUND, ballot.founders(), ballot.token()));
+                    run.name(),
+                    EtcdLaunch.Mode.FOUND,
+                    ballot.founders(),
+                    ballot.token(),
+                    false,
+                    ""));
       }
     } catch (E2dException e) {
       run.save(before);
@@ -141,6 +146,8 @@ final class StartSteps {
   }
 
   private void restart(StepRun run) throws E2dException {
-    parts.process().start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RESTART, List.of(), ""));
+    parts
+        .process()
+        .start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RESTART, List.of(), "", false, ""));
   }
 }

@@ -81,7 +81,7 @@ final class DefragOrder implements AutoCloseable {
     }
     String effect =
         "the databases of " + CurrentCluster.labels(members) + " are defragmented, one by one";
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis(), List.of(effect), () -> each(cluster, members, voters, progress));
   }
 

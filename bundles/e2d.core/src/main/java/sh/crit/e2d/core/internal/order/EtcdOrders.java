@@ -89,7 +89,7 @@ final class EtcdOrders {
           }
           return restart.run();
         };
-    return new PreparedOrder(
+    return PreparedOrder.of(
         others.basis() + effects, effects, () -> rolling.run(others, "restart", change));
   }
 
@@ -129,7 +129,7 @@ final class EtcdOrders {
               + Lineage.line(next)
               + " requires a command: run e2d upgrade on one node, and the others follow");
     }
-    return new Order.Upgrade(Optional.empty());
+    return new Order.Upgrade(Optional.empty(), Optional.empty());
   }
 
   /** The version of the running etcd; empty when it does not answer. */

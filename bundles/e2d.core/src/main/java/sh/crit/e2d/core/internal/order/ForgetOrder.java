@@ -46,7 +46,7 @@ final class ForgetOrder {
                   + " blocks a restore; e2d status shows what this node waits for");
     }
     List<String> effects = effects(machines, all ? placements.missed() : List.of(), nodes.size());
-    return new PreparedOrder(
+    return PreparedOrder.of(
         givenUp.toString(),
         effects,
         () -> {

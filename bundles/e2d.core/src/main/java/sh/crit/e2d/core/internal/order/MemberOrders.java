@@ -49,7 +49,7 @@ final class MemberOrders {
     requireQuorumOf(rest, votersAfter, name);
     boolean leads = member.id() == cluster.reading().leaderId();
     List<String> effects = removalEffects(member, rest, votersAfter, leads);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis() + effects,
         effects,
         () ->
@@ -144,7 +144,7 @@ final class MemberOrders {
     }
     String effect =
         "leadership moves from " + CurrentCluster.label(leader) + " to " + CurrentCluster.label(to);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis() + effect,
         List.of(effect),
         () ->

@@ -84,7 +84,7 @@ final class NodeOrders {
   }
 
   private PreparedOrder stance(Stance stance, String effect) {
-    return new PreparedOrder(
+    return PreparedOrder.of(
         stance.name(),
         List.of(effect),
         () -> {
@@ -124,7 +124,7 @@ final class NodeOrders {
                 + ClusterSpec.tolerance(rest.size(), votersAfter),
             "its data is moved aside and kept",
             "it does not join again until e2d resume");
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
   }
 
@@ -145,7 +145,7 @@ final class NodeOrders {
                 + ", leaves, and clients must use the new member",
             "its data is moved aside and kept",
             "it does not join again until e2d resume");
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
   }
 
@@ -226,7 +226,7 @@ final class NodeOrders {
               + " backup; e2d status shows what it waits for");
     }
     List<String> effects = bootstrapEffects(disregards, seen);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         control.config().instance() + effects,
         effects,
         () -> {
@@ -248,7 +248,7 @@ final class NodeOrders {
             "this node participates again when the nodes bootstrap a cluster or restore one from "
                 + backupUrl()
                 + "; to create a new, empty cluster instead, run the command once more");
-    return new PreparedOrder(
+    return PreparedOrder.of(
         control.config().instance() + effects,
         effects,
         () -> {

@@ -58,7 +58,7 @@ final class RecoverOrder {
     }
     requireBest(seen, own);
     List<String> effects = effects(seen, own);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         own.lastTerm() + "/" + own.index() + effects,
         effects,
         () -> {

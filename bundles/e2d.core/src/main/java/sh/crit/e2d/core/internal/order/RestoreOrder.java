@@ -67,7 +67,7 @@ final class RestoreOrder {
     CurrentCluster cluster = control.cluster();
     requireWhole(cluster);
     Restorer.Known backup = restorer.find(id);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         cluster.basis() + " " + backup.id() + backup.problem(),
         effects(cluster, backup),
         () -> offer(backup, last));

@@ -117,7 +117,7 @@ final class RolloutSurvey implements AutoCloseable {
       Reply reply =
           replies.containsKey(node)
               ? control.reply(replies.get(node), () -> {})
-              : new Reply(Outcome.UNKNOWN, "");
+              : Reply.of(Outcome.UNKNOWN, "");
       boolean answered = reply.outcome() == Outcome.ANSWERED;
       if ((answered || reply.outcome() == Outcome.UNKNOWN)
           && node.status() != NodeStatus.STOPPING) {

@@ -105,7 +105,7 @@ final class WithheldBackups {
     String backup = state.id();
     List<String> effects = new ArrayList<>(what);
     effects.addAll(state.whose(""));
-    return new PreparedOrder(
+    return PreparedOrder.of(
         backup,
         effects,
         () -> {

@@ -72,7 +72,7 @@ final class EngineHost implements StandbyHost {
 
   @Override
   public Future<Void> restart() {
-    return core.engine().perform(new Step.RestartEtcd("", clientUrl()));
+    return core.engine().perform(new Step.RestartEtcd("", clientUrl(), false, false));
   }
 
   @Override

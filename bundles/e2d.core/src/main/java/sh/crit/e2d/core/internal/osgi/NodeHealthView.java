@@ -25,22 +25,6 @@ public record NodeHealthView(
     checks = List.copyOf(checks);
   }
 
-  /** Without an assessment. */
-  public NodeHealthView(
-      String node,
-      boolean healthy,
-      String problem,
-      List<HealthChecksView.Check> checks,
-      String sickness) {
-    this(node, healthy, problem, checks, sickness, Assessment.NONE);
-  }
-
-  /** Without a sickness. */
-  public NodeHealthView(
-      String node, boolean healthy, String problem, List<HealthChecksView.Check> checks) {
-    this(node, healthy, problem, checks, "");
-  }
-
   /** The answer of a node. */
   public static NodeHealthView of(String node, HealthChecksView health) {
     return new NodeHealthView(
@@ -49,6 +33,6 @@ public record NodeHealthView(
 
   /** A node without an answer. */
   public static NodeHealthView silent(String node, String problem) {
-    return new NodeHealthView(node, false, problem, List.of());
+    return new NodeHealthView(node, false, problem, List.of(), "", Assessment.NONE);
   }
 }

@@ -342,7 +342,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   public Known find(String backup) throws E2dException {
     if (Standbys.isFollowed(backup)) {
       // Whoever names one has just found it in the other store.
-      return new Known(backup, Instant.EPOCH.toString(), 0, 0, true);
+      return new Known(backup, Instant.EPOCH.toString(), 0, 0, true, "", "", Optional.empty());
     }
     Snapshots.Target target = snapshots().find(backup, null);
     BackupView base = target.base();
@@ -418,7 +418,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         () -> Standbys.isFollowed(backup) ? backups().bytes(backup) : find(backup).bytes());
     readiness.requireSupport(others, backup, versions.getOrDefault(backup, ""));
     long now = seen.get().map(Observation::wallMillis).orElse(0L);
-    terms.requirePossible(new Ballot(0, "", List.of(), backup, 0, now), others);
+    terms.requirePossible(new Ballot(0, "", List.of(), backup, 0, now, RestoreTerms.NONE), others);
   }
 
   @Override

@@ -71,9 +71,10 @@ record TermsDecider(
     RestoreTerms terms =
         known
             .state()
-            .map(s -> new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases()))
+            .map(s ->
+                new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases(), 0, ""))
             // A node of an earlier version may have the backup, and send its database.
-            .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, ""));
+            .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, "", 0, ""));
     List<NodeInfo> founders =
         with(Outcome.ANSWERED, greeted).stream()
             .filter(node -> ballot.includes(node.peerUrl()))

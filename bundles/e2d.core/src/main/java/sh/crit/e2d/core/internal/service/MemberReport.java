@@ -125,7 +125,9 @@ public final class MemberReport {
         status,
         answer.map(EtcdCluster.MemberStatus::revision).orElse(0L),
         answer.map(EtcdCluster.MemberStatus::dbSize).orElse(0L),
-        stance);
+        stance,
+        "",
+        "");
   }
 
   private static MemberView.Role role(Member member, long leaderId) {

@@ -91,29 +91,34 @@ final class StatusReport {
     List<Notice> waits = waits(decision, adminStates);
     List<Notice> warnings = warnings(snapshot, adminStates, members, cutOff, alarms);
     return new NodeStatusView(
-            snapshot.seen().self().name(),
-            stopping ? NodeStatus.STOPPING : decision.status(),
-            stopping ? "shutting down" : decision.reason(),
-            clusterId(snapshot),
-            engine.config().spec().requiredClusterSize(),
-            members,
-            leader(snapshot),
-            etcdVersion(),
-            parts.process().state().pid(),
-            parts.process().state().adopted(),
-            engine.config().peerUrl(),
-            engine.config().clientUrl(),
-            engine.config().gossip().toString(),
-            parts.gossip().state().secured(),
-            present(snapshot),
-            adminStates.paused(),
-            backups.newest(),
-            certificates.get(),
-            Notice.messages(waits),
-            Notice.messages(warnings),
-            Notice.messages(alarms))
-        .withCodes(waits, warnings)
-        .withBackups(backups.of(clusterId(snapshot)));
+        snapshot.seen().self().name(),
+        stopping ? NodeStatus.STOPPING : decision.status(),
+        stopping ? "shutting down" : decision.reason(),
+        clusterId(snapshot),
+        engine.config().spec().requiredClusterSize(),
+        members,
+        leader(snapshot),
+        etcdVersion(),
+        parts.process().state().pid(),
+        parts.process().state().adopted(),
+        engine.config().peerUrl(),
+        engine.config().clientUrl(),
+        engine.config().gossip().toString(),
+        parts.gossip().state().secured(),
+        present(snapshot),
+        adminStates.paused(),
+        backups.newest(),
+        certificates.get(),
+        Notice.messages(waits),
+        Notice.messages(warnings),
+        Notice.messages(alarms),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        waits,
+        warnings,
+        backups.of(clusterId(snapshot)));
   }
 
   private List<Notice> waits(Decision decision, AdminStates adminStates) {
@@ -163,7 +168,17 @@ final class StatusReport {
             backups.newest(),
             certificates.get(),
             List.of(awaited.message()),
-            Notice.messages(warnings))
+            Notice.messages(warnings),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            WarningCode.OTHER.all(List.of(awaited.message())),
+            WarningCode.OTHER.all(Notice.messages(warnings)),
+            backups.newest().isPresent()
+                ? NodeStatusView.BackupHealth.OK
+                : NodeStatusView.BackupHealth.PENDING)
         .withCodes(List.of(awaited), warnings)
         .withBackups(backups.of(""));
   }

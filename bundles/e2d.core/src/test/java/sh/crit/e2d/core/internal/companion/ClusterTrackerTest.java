@@ -241,7 +241,21 @@ class ClusterTrackerTest {
       long id =
           own.members().stream().filter(each -> each.isServedAt(url)).findAny().orElseThrow().id();
       return new MemberStatus(
-          own.clusterId(), id, own.leaderId(), own.term(), 1, own.revision(), 1, false, "3.6.0");
+          own.clusterId(),
+          id,
+          own.leaderId(),
+          own.term(),
+          1,
+          own.revision(),
+          1,
+          false,
+          "3.6.0",
+          List.of(),
+          "",
+          "",
+          1,
+          0,
+          1);
     }
 
     @Override

@@ -71,7 +71,7 @@ class HiddenMembersTest {
 
     @Override
     public MemberStatus status(String url, Duration deadline) {
-      return new MemberStatus(7, 2, 3, 2, 1, 10, 1, false, "3.7.0");
+      return new MemberStatus(7, 2, 3, 2, 1, 10, 1, false, "3.7.0", List.of(), "", "", 1, 0, 1);
     }
 
     @Override

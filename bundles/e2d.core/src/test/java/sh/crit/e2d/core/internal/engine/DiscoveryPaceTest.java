@@ -90,7 +90,7 @@ class DiscoveryPaceTest {
             && seen.peers().platform().existing().isEmpty();
     String reason = alone && seen.lastStep().isEmpty() ? action : "";
     Optional<Step> step =
-        reason.equals("step") ? Optional.of(new Step.MoveAside("test")) : Optional.empty();
+        reason.equals("step") ? Optional.of(new Step.MoveAside("test", 0)) : Optional.empty();
     Optional<RecoveryBallot> promise =
         Optional.of(new RecoveryBallot(1, "i", "n2", "url", 1, 1, 1, ""))
             .filter(any -> reason.equals("promise"));
@@ -101,7 +101,7 @@ class DiscoveryPaceTest {
         step,
         List.of(),
         List.of(),
-        memory.withQuorumLoss(new QuorumLossState(OptionalLong.empty(), promise)));
+        memory.withQuorumLoss(new QuorumLossState(OptionalLong.empty(), promise, false)));
   }
 
   private int pass(int seconds) {

@@ -18,6 +18,7 @@ import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 class InitialStateTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -68,7 +69,8 @@ class InitialStateTest {
     assertEquals(name, start("", "new"));
 
     Ballot.Founder founder = new Ballot.Founder(name, Observations.PEER_URL);
-    bench.state = before.withVote(new Ballot(1, "token-1", List.of(founder)));
+    bench.state =
+        before.withVote(new Ballot(1, "token-1", List.of(founder), "", 0, 0, RestoreTerms.NONE));
     assertEquals(name, start("", "new"));
   }
 
@@ -86,7 +88,15 @@ class InitialStateTest {
       throws E2dException {
     String url = sameUrl ? Observations.PEER_URL : "http://127.0.0.1:2380";
     Member sole = new Member(7, "e2d-template", List.of(url), List.of(), false);
-    Ballot ballot = new Ballot(1, "token-1", List.of(new Ballot.Founder(sole.name(), url)));
+    Ballot ballot =
+        new Ballot(
+            1,
+            "token-1",
+            List.of(new Ballot.Founder(sole.name(), url)),
+            "",
+            0,
+            0,
+            RestoreTerms.NONE);
     NodeState founded = NodeState.NEW.withName(sole.name()).withVote(ballot).withHeldData(true);
     bench.state = founded.withStance(stance);
     bench.onDisk =

@@ -34,7 +34,9 @@ class MachineLookupsTest {
   private void follow(Verdict verdict, List<CloudMachine> listed) {
     Set<String> ids = Set.of("own", "a", "b");
     lookups.follow(
-        new StoreStanding(verdict, "", RestoreTrace.NONE, Set.of(), ids, true, ""), listed);
+        new StoreStanding(
+            verdict, "", RestoreTrace.NONE, Set.of(), ids, true, "", StoreStanding.Finding.NONE),
+        listed);
   }
 
   private static Optional<State> fail(String id) throws E2dException {

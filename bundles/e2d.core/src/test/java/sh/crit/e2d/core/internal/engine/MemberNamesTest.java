@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.HandScheduler;
@@ -102,6 +103,14 @@ class MemberNamesTest {
             true,
             DataDescriptor.absent(),
             FoundingRecord.NONE,
+            Optional.empty(),
+            List.of(),
+            Optional.of(Stance.ACTIVE),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     bench.sightings.add(new PeerSighting(peer, HandScheduler.NOW));
     ClusterReading now = cluster(voter(1), named);

@@ -14,7 +14,9 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.internal.cluster.ClusterReading;
@@ -193,6 +195,11 @@ class RecoveriesTest {
             Optional.empty(),
             told,
             Optional.empty(),
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     ClusterReading cluster =
         new ClusterReading(0xc1, List.of(member(1), member(4)), 1, 4, 50, Observations.CLIENT_URL);
@@ -201,7 +208,11 @@ class RecoveriesTest {
         alone.etcd(),
         alone.state(),
         new Observation.Peers(
-            alone.peers().discovered(), List.of(new PeerSighting(peer, 9)), List.of()),
+            alone.peers().discovered(),
+            List.of(new PeerSighting(peer, 9)),
+            List.of(),
+            SuccessorSigns.NONE,
+            PlatformReport.NONE),
         new Fact.Known<>(cluster, "cluster", 9),
         alone.backup(),
         Optional.empty(),

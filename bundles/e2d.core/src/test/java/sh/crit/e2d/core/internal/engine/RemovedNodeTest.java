@@ -39,7 +39,7 @@ class RemovedNodeTest {
 
   @Test
   void forgetsRemovalWithoutSurvivingCluster() {
-    run(new Step.MoveAside("behind-backup"), HELD);
+    run(new Step.MoveAside("behind-backup", 0), HELD);
 
     assertEquals(HELD.withHeldData(false), bench.state);
   }
@@ -48,7 +48,7 @@ class RemovedNodeTest {
   void failedJoinKeepsState() {
     NodeState removed = HELD.withRemovedBy(0xc1);
 
-    run(new Step.MoveAside("uninitialised"), removed);
+    run(new Step.MoveAside("uninitialised", 0), removed);
 
     assertEquals(0xc1, bench.state.removedBy());
   }

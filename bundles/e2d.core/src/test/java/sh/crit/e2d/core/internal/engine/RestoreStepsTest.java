@@ -16,13 +16,21 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.internal.order.Order;
 
 /** How a founder starts with a backup. */
 class RestoreStepsTest {
   private static final Ballot BALLOT =
-      new Ballot(1, "t-1", List.of(new Ballot.Founder("n1", Observations.PEER_URL)), "b1");
+      new Ballot(
+          1,
+          "t-1",
+          List.of(new Ballot.Founder("n1", Observations.PEER_URL)),
+          "b1",
+          0,
+          0,
+          RestoreTerms.NONE);
 
   private final OrderBench bench = new OrderBench();
   private final NodeState promised =

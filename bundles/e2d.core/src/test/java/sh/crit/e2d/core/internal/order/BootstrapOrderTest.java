@@ -21,7 +21,7 @@ class BootstrapOrderTest {
   @Test
   void ignoresExistingBackups() throws Exception {
     bench.backupUrl = "file:///b/s";
-    bench.backups.newest = Optional.of(new BackupState.Offer("b1", 0, 0, 0, 0));
+    bench.backups.newest = Optional.of(new BackupState.Offer("b1", 0, 0, 0, 0, 0, true, 0));
 
     List<String> effects = bench.plan(Kind.BOOTSTRAP, "");
     assertTrue(effects.get(0).contains("even if file:///b/s has one"), effects.toString());
@@ -66,7 +66,7 @@ class BootstrapOrderTest {
   @Test
   void withABackupItFirstOnlyForgetsTheRemoval() throws Exception {
     bench.backupUrl = "file:///b/s";
-    bench.backups.newest = Optional.of(new BackupState.Offer("b1", 0, 0, 0, 0));
+    bench.backups.newest = Optional.of(new BackupState.Offer("b1", 0, 0, 0, 0, 0, true, 0));
     bench.state = bench.state.withName("n1").withRemovedBy(0xc1);
 
     List<String> effects = bench.plan(Kind.BOOTSTRAP, "");

@@ -166,7 +166,7 @@ class DefragOrderTest {
     OrderService orders = bench.orders();
     bench.scheduler.beBusyFor(Duration.ofSeconds(3));
     bench.duringPause(() -> fail("it waits for an etcd that is being stopped"));
-    Order order = new Order(Kind.DEFRAG, "", "");
+    Order order = Order.of(Kind.DEFRAG, "", "");
     Consumer<String> stop =
         line -> {
           orders.close();

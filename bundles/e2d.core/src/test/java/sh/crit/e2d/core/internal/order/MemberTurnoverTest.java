@@ -18,7 +18,7 @@ class MemberTurnoverTest {
   }
 
   private static List<MachineInfo> machine(MachineInfo.Tenure tenure) {
-    return List.of(new MachineInfo("i-2", "", tenure, List.of()));
+    return List.of(new MachineInfo("i-2", "", tenure, List.of(), false));
   }
 
   @Test

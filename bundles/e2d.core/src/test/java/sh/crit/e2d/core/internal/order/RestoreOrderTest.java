@@ -158,7 +158,7 @@ class RestoreOrderTest {
   void aNodeThatHasDoubtsTakesAnyStateByOrder() throws Exception {
     OrderBench lost = new OrderBench();
     lost.preChangeBackup.configured = true;
-    BackupState.Offer newest = new BackupState.Offer("b7@20", 20, 1, 1, 1);
+    BackupState.Offer newest = new BackupState.Offer("b7@20", 20, 1, 1, 1, 0, true, 0);
     lost.backups.choice = Optional.of(new BackupState.Choice(newest, "choose", true, false));
     lost.backups.withheld = Optional.of("b7@20");
     lost.backups.problem = "has former users";
@@ -403,8 +403,7 @@ class RestoreOrderTest {
     Rewind other = new Rewind("n", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b8", false);
     bench.state = bench.state.withRewind(Optional.of(other));
 
-    assertThrows(
-        E2dException.class, () -> bench.confirm(new Order(Kind.RESUME, "", plan.planId())));
+    assertThrows(E2dException.class, () -> bench.confirm(Order.of(Kind.RESUME, "", plan.planId())));
 
     assertEquals(Optional.of(other), bench.state.rewind());
   }

@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.standby.StandbyOrders;
 
 /** Which clusters take an undeletion, and what is noted of it. */
 class UndeleteOrderTest {
-  private static final Order ORDER = new Order(Order.Kind.UNDELETE, "--namespace=shop", "");
+  private static final Order ORDER = Order.of(Order.Kind.UNDELETE, "--namespace=shop", "");
 
   private final OrderBench bench = new OrderBench();
   private final List<Undeletions.Target> targets = new ArrayList<>();
@@ -55,7 +55,7 @@ class UndeleteOrderTest {
         new Role(standby),
         (order, confirming, target, progress) -> {
           targets.add(target);
-          return new PreparedOrder("7", List.of(), () -> List.of("written"));
+          return PreparedOrder.of("7", List.of(), () -> List.of("written"));
         });
   }
 

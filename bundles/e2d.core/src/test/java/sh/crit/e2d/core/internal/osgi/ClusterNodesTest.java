@@ -50,7 +50,7 @@ class ClusterNodesTest {
   }
 
   private void replies(String name, Questions.Outcome outcome, String text) {
-    replies.put(name, new Questions.Reply(outcome, text));
+    replies.put(name, Questions.Reply.of(outcome, text));
   }
 
   private ClusterNodes nodes() {

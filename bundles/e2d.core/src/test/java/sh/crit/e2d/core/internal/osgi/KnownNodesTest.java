@@ -12,6 +12,7 @@ import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.WarningCode;
 
 /** Which nodes belong to the cluster of node n1. */
 class KnownNodesTest {
@@ -31,7 +32,9 @@ class KnownNodesTest {
         MemberView.Status.HEALTHY,
         1,
         1,
-        Optional.empty());
+        Optional.empty(),
+        "",
+        "");
   }
 
   /** Node n1's knowledge of a cluster. */
@@ -56,7 +59,17 @@ class KnownNodesTest {
         Optional.empty(),
         List.of(),
         List.of(),
-        List.of());
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        WarningCode.OTHER.all(List.of()),
+        WarningCode.OTHER.all(List.of()),
+        Optional.empty().isPresent()
+            ? NodeStatusView.BackupHealth.OK
+            : NodeStatusView.BackupHealth.PENDING);
   }
 
   private List<String> others(MemberView... members) {

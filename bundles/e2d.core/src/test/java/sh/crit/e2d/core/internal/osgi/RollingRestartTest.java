@@ -88,8 +88,8 @@ class RollingRestartTest {
   void everybodyIsThere() {
     heard("n2", 2, Duration.ofSeconds(1));
     heard("n3", 3, Duration.ofSeconds(1));
-    replies.put("n2", new Questions.Reply(Questions.Outcome.ANSWERED, "done\nthere"));
-    replies.put("n3", new Questions.Reply(Questions.Outcome.ANSWERED, "done"));
+    replies.put("n2", Questions.Reply.of(Questions.Outcome.ANSWERED, "done\nthere"));
+    replies.put("n3", Questions.Reply.of(Questions.Outcome.ANSWERED, "done"));
   }
 
   @Test
@@ -108,7 +108,7 @@ class RollingRestartTest {
   @Test
   void stopsAtTheFirstFailure() {
     replies.put(
-        "n3", new Questions.Reply(Questions.Outcome.REFUSED, "refused: n2 is not answering"));
+        "n3", Questions.Reply.of(Questions.Outcome.REFUSED, "refused: n2 is not answering"));
 
     E2dException failure = assertThrows(E2dException.class, () -> nodes().all(progress::add));
 
@@ -136,7 +136,7 @@ class RollingRestartTest {
   void restartsASingleNode() throws E2dException {
     assertEquals(List.of("done", "there"), nodes().one("n2"));
     assertEquals(List.of("done here"), nodes().one("n1"));
-    replies.put("n2", new Questions.Reply(Questions.Outcome.SILENT, "went away"));
+    replies.put("n2", Questions.Reply.of(Questions.Outcome.SILENT, "went away"));
 
     E2dException silence = assertThrows(E2dException.class, () -> nodes().one("n2"));
 

@@ -55,7 +55,8 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 class PeerBackupsTest {
   private static final Ballot.Founder N1 = new Ballot.Founder("n1", Observations.PEER_URL);
   private static final Ballot.Founder N2 = new Ballot.Founder("n2", "http://10.0.0.2:2380");
-  private static final Ballot BALLOT = new Ballot(1, "t-1", List.of(N1, N2), "b1");
+  private static final Ballot BALLOT =
+      new Ballot(1, "t-1", List.of(N1, N2), "b1", 0, 0, RestoreTerms.NONE);
   private final E2dException lacking =
       new E2dException(ErrorCode.NOT_FOUND, "test", "b1", "no backup b1 here");
 
@@ -143,7 +144,7 @@ class PeerBackupsTest {
   }
 
   private static Optional<BackupState> holds() {
-    return Optional.of(BackupState.holds(new BackupState.Offer("b1", 0, 0, 0, 0)));
+    return Optional.of(BackupState.holds(new BackupState.Offer("b1", 0, 0, 0, 0, 0, true, 0)));
   }
 
   static NodeInfo node(
@@ -166,7 +167,10 @@ class PeerBackupsTest {
         Optional.empty(),
         Optional.empty(),
         0,
-        backup);
+        backup,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Carries n2's questions to n1. */
@@ -180,12 +184,12 @@ class PeerBackupsTest {
         if (bytes.containsKey(topic)) {
           reply = new Reply(Outcome.ANSWERED, "", bytes.get(topic).answer(asker, text));
         } else if (answers.containsKey(topic)) {
-          reply = new Reply(Outcome.ANSWERED, answers.get(topic).answer(asker, text));
+          reply = Reply.of(Outcome.ANSWERED, answers.get(topic).answer(asker, text));
         } else {
-          reply = new Reply(Outcome.UNKNOWN, "does not know the question");
+          reply = Reply.of(Outcome.UNKNOWN, "does not know the question");
         }
       } catch (E2dException e) {
-        reply = new Reply(Outcome.REFUSED, "refused: " + e.getMessage());
+        reply = Reply.of(Outcome.REFUSED, "refused: " + e.getMessage());
       }
       assertTrue(reply.text().length() <= Questions.MAX_BYTES);
       assertTrue(reply.bytes().remaining() <= Questions.MAX_CONTENT_BYTES);
@@ -213,7 +217,10 @@ class PeerBackupsTest {
             E2dException.class,
             () ->
                 peers.fetch(
-                    new Ballot(1, "t-1", BALLOT.founders(), backup), to, lacking, progress));
+                    new Ballot(1, "t-1", BALLOT.founders(), backup, 0, 0, RestoreTerms.NONE),
+                    to,
+                    lacking,
+                    progress));
     assertFalse(Files.exists(to), "the file is deleted");
     return e;
   }
@@ -228,7 +235,7 @@ class PeerBackupsTest {
   }
 
   private static Ballot withChanges(RestoreTerms terms) {
-    return new Ballot(1, "t-1", BALLOT.founders(), "b1@9").with(terms);
+    return new Ballot(1, "t-1", BALLOT.founders(), "b1@9", 0, 0, RestoreTerms.NONE).with(terms);
   }
 
   @Test
@@ -243,7 +250,7 @@ class PeerBackupsTest {
 
   @Test
   void aDatabaseThatWasWrittenByOtherRulesIsNotTaken() {
-    Ballot ballot = withChanges(new RestoreTerms(Replay.LATEST_TTL, 77, 0, ""));
+    Ballot ballot = withChanges(new RestoreTerms(Replay.LATEST_TTL, 77, 0, "", 0, ""));
     promised = Optional.of(ballot);
     onTheWay =
         r -> new Reply(r.outcome(), r.text().replace(",\"replay\":\"LATEST_TTL\"", ""), r.bytes());
@@ -270,7 +277,7 @@ class PeerBackupsTest {
   @Test
   void nothingIsLeftOfWhatANodeBeganToSendBeforeItEnded() {
     AtomicLong count = new AtomicLong();
-    onTheWay = r -> count.incrementAndGet() < 10 ? r : new Reply(Outcome.SILENT, "has left");
+    onTheWay = r -> count.incrementAndGet() < 10 ? r : Reply.of(Outcome.SILENT, "has left");
 
     assertEquals(ErrorCode.UNREACHABLE, refused("b1").code());
     assertTrue(count.get() > 10);
@@ -311,7 +318,7 @@ class PeerBackupsTest {
   @Test
   void requestsALostPieceAgain() throws Exception {
     AtomicLong count = new AtomicLong();
-    onTheWay = r -> count.incrementAndGet() == 5 ? new Reply(Outcome.SILENT, "is late") : r;
+    onTheWay = r -> count.incrementAndGet() == 5 ? Reply.of(Outcome.SILENT, "is late") : r;
 
     peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
 
@@ -345,14 +352,14 @@ class PeerBackupsTest {
   /** Its etcd runs, so it announces no backup, but it may be the only node that has this one. */
   @Test
   void backupOfASilentNodeIsNotMissing() {
-    onTheWay = r -> new Reply(Outcome.SILENT, "is unreachable");
+    onTheWay = r -> Reply.of(Outcome.SILENT, "is unreachable");
 
     assertEquals(ErrorCode.UNREACHABLE, refused("b2").code());
   }
 
   @Test
   void reportsADamagedBackupEvenIfOthersAreSilent() {
-    onTheWay = r -> new Reply(Outcome.SILENT, "is unreachable");
+    onTheWay = r -> Reply.of(Outcome.SILENT, "is unreachable");
     E2dException damaged = new E2dException(ErrorCode.SNAPSHOT_DAMAGED, "test", "b1", "cut off");
 
     assertEquals(
@@ -399,10 +406,10 @@ class PeerBackupsTest {
 
   @Test
   void onlyFoundersWithThisBackupGetIt() throws Exception {
-    promised = Optional.of(new Ballot(1, "t-1", List.of(N1), "b1"));
+    promised = Optional.of(new Ballot(1, "t-1", List.of(N1), "b1", 0, 0, RestoreTerms.NONE));
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));
 
-    promised = Optional.of(new Ballot(1, "t-1", List.of(N1, N2), "b0"));
+    promised = Optional.of(new Ballot(1, "t-1", List.of(N1, N2), "b0", 0, 0, RestoreTerms.NONE));
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));
 
     promised = Optional.empty();
@@ -413,7 +420,7 @@ class PeerBackupsTest {
   @Test
   void nodeThatIsNotAFounderSendsItToTheFounders() throws Exception {
     promised = Optional.empty();
-    promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1"));
+    promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1", 0, 0, RestoreTerms.NONE));
 
     peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
 
@@ -424,7 +431,7 @@ class PeerBackupsTest {
   @Test
   void thePromiseOfTheAskerAloneIsNotEnough() throws Exception {
     promised = Optional.empty();
-    promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1"));
+    promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1", 0, 0, RestoreTerms.NONE));
     etcdRuns = true;
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));
 
@@ -463,7 +470,7 @@ class PeerBackupsTest {
 
   @Test
   void anUnreadableDescriptionIsARefusalAndIsNotQuoted() {
-    onTheWay = any -> new Reply(Outcome.ANSWERED, "{\"asOf\":\"x\\nERROR\"}");
+    onTheWay = any -> Reply.of(Outcome.ANSWERED, "{\"asOf\":\"x\\nERROR\"}");
     String why = assertThrows(E2dException.class, () -> peers.prove("b1", lacking)).getMessage();
     assertTrue(why.endsWith("n1 gave an unreadable answer"), why);
   }

@@ -36,10 +36,10 @@ class RestoreReadinessTest {
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {
       try {
-        Reply answer = new Reply(Outcome.ANSWERED, answers.get(topic).answer(text));
+        Reply answer = Reply.of(Outcome.ANSWERED, answers.get(topic).answer(text));
         return CompletableFuture.completedFuture(answer);
       } catch (E2dException e) {
-        return CompletableFuture.completedFuture(new Reply(Outcome.REFUSED, e.getMessage()));
+        return CompletableFuture.completedFuture(Reply.of(Outcome.REFUSED, e.getMessage()));
       }
     }
 

@@ -64,7 +64,13 @@ class RestoreTermsTest {
 
   private Ballot proposal(String backup, Instant time) {
     return new Ballot(
-        1, "t-1", nodes.stream().map(n -> n.founder).toList(), backup, 0, time.toEpochMilli());
+        1,
+        "t-1",
+        nodes.stream().map(n -> n.founder).toList(),
+        backup,
+        0,
+        time.toEpochMilli(),
+        RestoreTerms.NONE);
   }
 
   private Ballot proposal() {
@@ -74,9 +80,12 @@ class RestoreTermsTest {
   private static KnownLeases leases(long count) {
     return new KnownLeases(
         LongStream.rangeClosed(1, count)
-            .mapToObj(id -> new KnownLeases.Lease(id, 9, KnownLeases.Fate.ALIVE))
+            .mapToObj(id ->
+                new KnownLeases.Lease(
+                    id, 9, KnownLeases.Fate.ALIVE, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS))
             .toList(),
-        true);
+        true,
+        false);
   }
 
   /** The list takes several pieces. */
@@ -132,7 +141,8 @@ class RestoreTermsTest {
     RestoreTerms terms = n1.restorer.withTerms(proposal(Standbys.FOLLOWED + "b1", NOW)).terms();
 
     assertEquals(
-        new RestoreTerms(Replay.LATEST_TTL, TIMED - 9_000_000 + BUMP, 0, "").forClients(""), terms);
+        new RestoreTerms(Replay.LATEST_TTL, TIMED - 9_000_000 + BUMP, 0, "", 0, "").forClients(""),
+        terms);
   }
 
   @Test
@@ -154,7 +164,7 @@ class RestoreTermsTest {
     n1.restorer.prepare(ballot, "n1");
 
     assertEquals(
-        new RestoreTerms(Replay.LATEST_TTL, TIMED, 60_000, ballot.terms().leases()),
+        new RestoreTerms(Replay.LATEST_TTL, TIMED, 60_000, ballot.terms().leases(), 0, ""),
         ballot.terms());
     assertEquals(leases(1), n1.order.leases());
     assertTrue(
@@ -256,7 +266,7 @@ class RestoreTermsTest {
     }
 
     private static BackupState holds() {
-      return BackupState.holds(new BackupState.Offer("b1", 0, 0, 0, 0));
+      return BackupState.holds(new BackupState.Offer("b1", 0, 0, 0, 0, 0, true, 0));
     }
 
     Optional<Observation> seen() {
@@ -291,16 +301,16 @@ class RestoreTermsTest {
 
     private Reply reply(String topic, String text) {
       if (silent || earlier) {
-        return new Reply(silent ? Outcome.SILENT : Outcome.UNKNOWN, "does not answer");
+        return Reply.of(silent ? Outcome.SILENT : Outcome.UNKNOWN, "does not answer");
       }
       try {
         return bytes.containsKey(topic)
             ? new Reply(Outcome.ANSWERED, "", bytes.get(topic).answer(Optional.empty(), text))
-            : new Reply(
+            : Reply.of(
                 Outcome.ANSWERED,
                 answers.get(topic).answer(lacksIndex && text.equals("+") ? "" : text));
       } catch (E2dException e) {
-        return new Reply(Outcome.REFUSED, e.getMessage());
+        return Reply.of(Outcome.REFUSED, e.getMessage());
       }
     }
 

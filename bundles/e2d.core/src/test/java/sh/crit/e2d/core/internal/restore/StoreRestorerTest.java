@@ -33,6 +33,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -46,7 +47,14 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 /** What a restore leaves beside the data, and what it reports about a bad backup. */
 class StoreRestorerTest {
   private static final Ballot BALLOT =
-      new Ballot(1, "t-1", List.of(new Ballot.Founder("n1", "http://10.0.0.1:2380")), "b1");
+      new Ballot(
+          1,
+          "t-1",
+          List.of(new Ballot.Founder("n1", "http://10.0.0.1:2380")),
+          "b1",
+          0,
+          0,
+          RestoreTerms.NONE);
 
   @TempDir Path dir;
   private NodeFiles files;
@@ -141,7 +149,7 @@ class StoreRestorerTest {
   void leasesHaveAgedSinceTheClusterWasAsItIsInTheBackup(long time, Instant made, Duration age)
       throws Exception {
     asOf = Optional.ofNullable(made);
-    Ballot timed = new Ballot(1, "t-1", BALLOT.founders(), "b1", 0, time);
+    Ballot timed = new Ballot(1, "t-1", BALLOT.founders(), "b1", 0, time, RestoreTerms.NONE);
 
     restorer().prepare(timed, "n1");
 
@@ -192,7 +200,11 @@ class StoreRestorerTest {
     heard.add(bench.sightings.get(0).info());
     heard.add(PeerBackupsTest.node(founder(3), Optional.empty(), Optional.empty()));
 
-    restorer().prepare(new Ballot(1, "t-1", List.of(founder(1), founder(other)), backup), "n1");
+    restorer()
+        .prepare(
+            new Ballot(
+                1, "t-1", List.of(founder(1), founder(other)), backup, 0, 0, RestoreTerms.NONE),
+            "n1");
 
     assertEquals(expected, everything);
   }
@@ -219,9 +231,9 @@ class StoreRestorerTest {
     heard.add(PeerBackupsTest.node(founder(2), Optional.empty(), Optional.empty()));
     StoreRestorer restorer = restorer();
     restorer.prove("b1");
-    replies.put("storage-version", new Reply(Outcome.UNKNOWN, "is of a former version"));
+    replies.put("storage-version", Reply.of(Outcome.UNKNOWN, "is of a former version"));
     restorer.requireReady(heard, "b1");
-    replies.put("storage-version", new Reply(Outcome.REFUSED, "needs 3.7.0"));
+    replies.put("storage-version", Reply.of(Outcome.REFUSED, "needs 3.7.0"));
 
     E2dException e = assertThrows(E2dException.class, () -> restorer.requireReady(heard, "b1"));
 
@@ -247,9 +259,9 @@ class StoreRestorerTest {
     assertEquals("", look("b1"));
     assertEquals(List.of("b1 to " + files.restore()), probed);
 
-    replies.put("n2", new Reply(Outcome.UNKNOWN, "is of a former version"));
+    replies.put("n2", Reply.of(Outcome.UNKNOWN, "is of a former version"));
     restorer.requireReady(others, "b1");
-    replies.put("n3", new Reply(Outcome.REFUSED, "refused: b1: access is denied"));
+    replies.put("n3", Reply.of(Outcome.REFUSED, "refused: b1: access is denied"));
     E2dException refused =
         assertThrows(E2dException.class, () -> restorer.requireReady(others, "b1"));
 
@@ -266,9 +278,10 @@ class StoreRestorerTest {
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
-    replies.put("n2", new Reply(Outcome.ANSWERED, "b0 1000"));
-    replies.put("n3", new Reply(Outcome.ANSWERED, "b2 3000"));
-    Restorer.Known chosen = new Restorer.Known("b1", "1970-01-01T00:00:02Z", 5, 6, true);
+    replies.put("n2", Reply.of(Outcome.ANSWERED, "b0 1000"));
+    replies.put("n3", Reply.of(Outcome.ANSWERED, "b2 3000"));
+    Restorer.Known chosen =
+        new Restorer.Known("b1", "1970-01-01T00:00:02Z", 5, 6, true, "", "", Optional.empty());
 
     List<String> told = restorer().newerElsewhere(others, chosen);
 
@@ -278,9 +291,10 @@ class StoreRestorerTest {
                 + " use them"),
         told);
 
-    replies.put("n2", new Reply(Outcome.ANSWERED, "19700101T000001Z-2-0000000a@9 1000"));
-    replies.put("n3", new Reply(Outcome.ANSWERED, "19700101T000003Z-7-0000000b 3000"));
-    Restorer.Known changed = new Restorer.Known("b1@8", chosen.time(), 8, 6, true);
+    replies.put("n2", Reply.of(Outcome.ANSWERED, "19700101T000001Z-2-0000000a@9 1000"));
+    replies.put("n3", Reply.of(Outcome.ANSWERED, "19700101T000003Z-7-0000000b 3000"));
+    Restorer.Known changed =
+        new Restorer.Known("b1@8", chosen.time(), 8, 6, true, "", "", Optional.empty());
     assertEquals(
         List.of("n2"),
         restorer().newerElsewhere(others, changed).stream()
@@ -312,7 +326,7 @@ class StoreRestorerTest {
         NodeInfo peer, String topic, String text, Duration timeout) {
       return CompletableFuture.completedFuture(
           replies.getOrDefault(
-              topic, replies.getOrDefault(peer.name(), new Reply(Outcome.ANSWERED, ""))));
+              topic, replies.getOrDefault(peer.name(), Reply.of(Outcome.ANSWERED, ""))));
     }
 
     @Override
@@ -331,7 +345,7 @@ class StoreRestorerTest {
 
     @Override
     public Optional<Offer> newest() {
-      return Optional.of(new Offer("b1", 7, Instant.EPOCH, true, 1, 2, 3));
+      return Optional.of(new Offer("b1", 7, Instant.EPOCH, true, 1, 2, 3, 0));
     }
 
     @Override

@@ -48,7 +48,7 @@ class OrderCompletionTest {
         };
     OrderView accepted = new OrderView("an order", done, "", List.of("accepted"));
     return new OrderCompletion(() -> Optional.of(states.element()), Optional::empty, wait)
-        .await(new Order(kind, "", ""), accepted, progress::add)
+        .await(Order.of(kind, "", ""), accepted, progress::add)
         .effects();
   }
 

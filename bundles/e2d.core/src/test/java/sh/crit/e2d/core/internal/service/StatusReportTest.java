@@ -33,7 +33,7 @@ class StatusReportTest {
   @Test
   void otherRestoresAreNone() {
     assertEquals(
-        Optional.empty(), warning("b1@7", new RestoreTerms(Replay.LATEST_TTL, 9, 0, ""), 0));
+        Optional.empty(), warning("b1@7", new RestoreTerms(Replay.LATEST_TTL, 9, 0, "", 0, ""), 0));
     assertEquals(Optional.empty(), warning("b1@7", RestoreTerms.NONE, 0));
     assertEquals(Optional.empty(), warning(Standbys.FOLLOWED + "b1", EARLIER, 0));
   }

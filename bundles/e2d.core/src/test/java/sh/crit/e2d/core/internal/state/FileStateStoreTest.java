@@ -21,7 +21,14 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 class FileStateStoreTest {
   private static final Ballot BALLOT =
-      new Ballot(3, "e2d-x-3", List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")));
+      new Ballot(
+          3,
+          "e2d-x-3",
+          List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
+          "",
+          0,
+          0,
+          RestoreTerms.NONE);
 
   @TempDir Path dir;
 
@@ -37,7 +44,7 @@ class FileStateStoreTest {
             .withName("a")
             .withVote(BALLOT)
             .withCommitted(true)
-            .withVote(new Ballot(4, "e2d-x-4", BALLOT.founders(), "b1"))
+            .withVote(new Ballot(4, "e2d-x-4", BALLOT.founders(), "b1", 0, 0, RestoreTerms.NONE))
             .withHeldData(true)
             .withPromisedTo("n2")
             .withRemovedBy(-3)
@@ -74,7 +81,7 @@ class FileStateStoreTest {
     NodeState promised =
         NodeState.NEW
             .withName("a")
-            .withVote(new Ballot(4, "e2d-x-4", BALLOT.founders(), "b1", 0, 17));
+            .withVote(new Ballot(4, "e2d-x-4", BALLOT.founders(), "b1", 0, 17, RestoreTerms.NONE));
 
     new FileStateStore(file).save(promised);
     assertTrue(Files.readString(file).contains("\"schema\": 2"));
@@ -83,7 +90,7 @@ class FileStateStoreTest {
     new FileStateStore(file).save(promised.withCommitted(true));
     assertTrue(Files.readString(file).contains("\"schema\": 1"), "the backup has become the data");
 
-    RestoreTerms terms = new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab");
+    RestoreTerms terms = new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab", 0, "");
     NodeState bound =
         promised.withVote(new Ballot(5, "e2d-x-5", BALLOT.founders(), "b1", 0, 17, terms));
     new FileStateStore(file).save(bound);

@@ -66,7 +66,8 @@ class ClientUrlChooserTest {
     if (!listeners.containsKey(url)) {
       throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", url, "connection refused");
     }
-    return new MemberStatus(7, listeners.get(url), 1, 1, 1, 1, 1, false, "3.6.0");
+    return new MemberStatus(
+        7, listeners.get(url), 1, 1, 1, 1, 1, false, "3.6.0", List.of(), "", "", 1, 0, 1);
   }
 
   private List<String> urlsOfFirst(String first, String second) {

@@ -228,7 +228,11 @@ final class LeaseExpiry {
         expired.add(id);
       } else {
         OptionalLong heir = known.heir(id, ttl, keys);
-        heir.ifPresent(to -> heirs.put(id, new KnownLeases.Lease(to, ttl, KnownLeases.Fate.ALIVE)));
+        heir.ifPresent(to ->
+            heirs.put(
+                id,
+                new KnownLeases.Lease(
+                    to, ttl, KnownLeases.Fate.ALIVE, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS)));
         left.add(heir.orElse(id));
       }
     }

@@ -3,9 +3,11 @@ package sh.crit.e2d.etcd.restore.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -20,6 +22,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /** Creates a scratch etcd that serves a database. */
 final class ScratchStart {
@@ -69,7 +72,12 @@ final class ScratchStart {
             ScratchProcess.NAME,
             List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl)),
             token(),
-            0));
+            0,
+            Duration.ZERO,
+            0,
+            KnownLeases.NONE,
+            0,
+            Optional.empty()));
     PemFiles pem = OwnEtcds.files(files.workDir());
     List<String> command = command(binary, pace, files.workDir());
     long size = Files.size(database);
@@ -107,7 +115,19 @@ final class ScratchStart {
     String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
     List<Ballot.Founder> voters = List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl), ABSENT);
     restorer.restore(
-        new Order(database, false, files.data(), ScratchProcess.NAME, voters, token(), 0));
+        new Order(
+            database,
+            false,
+            files.data(),
+            ScratchProcess.NAME,
+            voters,
+            token(),
+            0,
+            Duration.ZERO,
+            0,
+            KnownLeases.NONE,
+            0,
+            Optional.empty()));
     long last;
     try {
       last = backlog.appendTo(files.data().resolve("member"));

@@ -159,11 +159,12 @@ class LeaseExpiryTest {
     known =
         new KnownLeases(
             List.of(
-                new Lease(0x10, 3600, Fate.EXPIRED),
-                new Lease(0x15, 200, Fate.ALIVE),
-                new Lease(0x99, 500, Fate.ALIVE),
-                new Lease(0x9a, 500, Fate.YOUNG)),
-            true);
+                new Lease(0x10, 3600, Fate.EXPIRED, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS),
+                new Lease(0x15, 200, Fate.ALIVE, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS),
+                new Lease(0x99, 500, Fate.ALIVE, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS),
+                new Lease(0x9a, 500, Fate.YOUNG, KnownLeases.ANY_KEYS, KnownLeases.ANY_KEYS)),
+            true,
+            false);
 
     for (RealEtcd member : restored(AGE, "a", "b", "c")) {
       assertEquals(List.of("/apart", "/kept/let-go", "/short/first/15"), keys(member));
@@ -175,7 +176,10 @@ class LeaseExpiryTest {
 
   @Test
   void aSessionThatHasReleasedItsKeysGoesOnWithoutThemAtARaisedIndex() throws Exception {
-    known = new KnownLeases(List.of(new Lease(0x10, 3600, Fate.ALIVE, 0)), true).strictly();
+    known =
+        new KnownLeases(
+                List.of(new Lease(0x10, 3600, Fate.ALIVE, 0, KnownLeases.ANY_KEYS)), true, false)
+            .strictly();
 
     for (RealEtcd member : restored(AGE, "a", "b", "c")) {
       assertEquals(List.of("/apart", "/kept/let-go"), keys(member));
@@ -195,9 +199,10 @@ class LeaseExpiryTest {
                 List.of(
                     new Lease(0x10, 3600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0),
                     new Lease(0x15, 200, Fate.ALIVE, KnownLeases.ANY_KEYS, same),
-                    new Lease(0x16, 10, Fate.ALIVE, 11),
+                    new Lease(0x16, 10, Fate.ALIVE, 11, KnownLeases.ANY_KEYS),
                     new Lease(0x99, 500, Fate.ALIVE, KnownLeases.ANY_KEYS, 11)),
-                true)
+                true,
+                false)
             .strictly();
     long found =
         Stream.of("/kept/by-hour", "/kept/moved")
@@ -229,7 +234,8 @@ class LeaseExpiryTest {
   @Test
   void besideAnEarlierVersionAnUnrenewedLeaseKeepsItsKeys() throws Exception {
     known =
-        new KnownLeases(List.of(new Lease(0x10, 3600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0)), true);
+        new KnownLeases(
+            List.of(new Lease(0x10, 3600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0)), true, false);
 
     for (RealEtcd member : restored(AGE, "a", "b")) {
       assertEquals(WITHOUT_SHORT_LEASES, keys(member));

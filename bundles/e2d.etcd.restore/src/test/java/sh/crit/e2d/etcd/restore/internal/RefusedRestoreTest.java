@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +24,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -144,7 +146,12 @@ class RefusedRestoreTest {
             "b",
             List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
             "token",
-            0);
+            0,
+            Duration.ZERO,
+            0,
+            KnownLeases.NONE,
+            0,
+            Optional.empty());
     assertRefused(ErrorCode.BAD_USAGE, restorer(), stranger);
     Path none = dir.resolve("none.db");
     assertRefused(ErrorCode.STORAGE_UNUSABLE, restorer(), RestoreBench.order(none, into()));

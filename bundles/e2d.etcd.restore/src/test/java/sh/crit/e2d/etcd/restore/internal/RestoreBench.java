@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.program.BinaryLocator;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -63,7 +65,12 @@ final class RestoreBench {
         "a",
         List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
         "token",
-        0);
+        0,
+        Duration.ZERO,
+        0,
+        KnownLeases.NONE,
+        0,
+        Optional.empty());
   }
 
   static Order order(Path database, Path into) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +70,20 @@ class RestoreTest {
       Path dataDir = dir.resolve(member.name);
       Path prepared = dataDir.resolve("e2d/restore/prepared");
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
-        restorer.restore(new Order(snapshot, true, prepared, member.name, founders, "fresh", bump));
+        restorer.restore(
+            new Order(
+                snapshot,
+                true,
+                prepared,
+                member.name,
+                founders,
+                "fresh",
+                bump,
+                Duration.ZERO,
+                0,
+                KnownLeases.NONE,
+                0,
+                Optional.empty()));
         restorer.adopt(prepared);
       }
       assertEquals(List.of(), RestoreBench.names(prepared.getParent()));
@@ -131,7 +145,9 @@ class RestoreTest {
               bump,
               Duration.ZERO,
               revision,
-              KnownLeases.NONE));
+              KnownLeases.NONE,
+              0,
+              Optional.empty()));
     }
     // This runs bbolt's own check of all pages.
     String tool = EtcdTools.hasEtcdutl() ? "etcdutl" : "etcdctl";

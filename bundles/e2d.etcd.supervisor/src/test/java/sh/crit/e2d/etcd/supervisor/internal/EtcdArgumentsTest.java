@@ -55,7 +55,8 @@ class EtcdArgumentsTest {
     EtcdBinary binary =
         new EtcdBinary(
             Path.of("/bin/etcd"), "", EtcdVersion.find("etcd Version: " + version).orElseThrow());
-    return EtcdArguments.of(binary, settings, new EtcdLaunch("a", mode, FOUNDERS, "token"));
+    return EtcdArguments.of(
+        binary, settings, new EtcdLaunch("a", mode, FOUNDERS, "token", false, ""));
   }
 
   private static TlsFiles none(String side) {

@@ -69,7 +69,9 @@ class EtcdExitTest {
     TestNode node = node("a");
 
     assertReason(
-        Reason.BAD_FLAGS, node.supervisor(), new EtcdLaunch("a", Mode.FOUND, List.of(), "token"));
+        Reason.BAD_FLAGS,
+        node.supervisor(),
+        new EtcdLaunch("a", Mode.FOUND, List.of(), "token", false, ""));
   }
 
   @Test

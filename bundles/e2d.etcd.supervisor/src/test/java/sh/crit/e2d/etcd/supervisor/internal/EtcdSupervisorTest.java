@@ -250,7 +250,8 @@ class EtcdSupervisorTest {
         assertThrows(
             E2dException.class,
             () ->
-                node.supervisor().start(new EtcdLaunch(node.name, Mode.FOUND, founders, "token")));
+                node.supervisor()
+                    .start(new EtcdLaunch(node.name, Mode.FOUND, founders, "token", false, "")));
 
     assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal.code());
     assertTrue(refusal.getMessage().contains("n2.invalid"), refusal.getMessage());

@@ -47,7 +47,7 @@ class PeerPortTest {
     EtcdSupervisor supervisor = node.supervisor();
     List<Ballot.Founder> alone =
         List.of(new Ballot.Founder("n1", node.settings().advertisePeer().text()));
-    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token"));
+    supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", false, ""));
     node.awaitServing();
     return supervisor;
   }

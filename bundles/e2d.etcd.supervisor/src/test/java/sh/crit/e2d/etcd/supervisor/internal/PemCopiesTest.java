@@ -47,7 +47,8 @@ class PemCopiesTest {
 
     Ballot.Founder founder = new Ballot.Founder("a", node.settings().advertisePeer().text());
     EtcdSupervisor supervisor = node.supervisor();
-    supervisor.start(new EtcdLaunch("a", EtcdLaunch.Mode.FOUND, List.of(founder), "token"));
+    supervisor.start(
+        new EtcdLaunch("a", EtcdLaunch.Mode.FOUND, List.of(founder), "token", false, ""));
     node.awaitServing();
 
     Path copies = node.files.home().resolve("tls");

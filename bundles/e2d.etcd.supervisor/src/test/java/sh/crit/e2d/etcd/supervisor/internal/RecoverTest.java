@@ -127,7 +127,7 @@ class RecoverTest {
       before.kill();
     }
     Lease unrenewed = new Lease(7, 600, Fate.ALIVE, KnownLeases.ANY_KEYS, 0);
-    List<Lease> last = List.of(unrenewed, new Lease(8, 600, Fate.ALIVE, 0));
+    List<Lease> last = List.of(unrenewed, new Lease(8, 600, Fate.ALIVE, 0, KnownLeases.ANY_KEYS));
     new PendingRecovery(new LastSessions(99, last), Optional.empty()).save(node.files);
 
     node.supervisor().start(node.launch(Mode.RECOVER));

@@ -107,7 +107,7 @@ final class TestNode {
     for (TestNode other : others) {
       founders.add(new Ballot.Founder(other.name, other.peerUrl));
     }
-    return new EtcdLaunch(name, mode, founders, "token");
+    return new EtcdLaunch(name, mode, founders, "token", false, "");
   }
 
   /** Starts a cluster of one and waits until it serves. */

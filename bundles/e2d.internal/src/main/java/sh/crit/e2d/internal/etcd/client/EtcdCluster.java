@@ -177,59 +177,5 @@ public interface EtcdCluster {
       return problems.stream()
           .anyMatch(p -> p.contains("CORRUPT") && EtcdStandby.fences(List.of(p)).isEmpty());
     }
-
-    /** A member that has applied its whole log. */
-    public MemberStatus(
-        long clusterId,
-        long memberId,
-        long leaderId,
-        long term,
-        long index,
-        long revision,
-        long dbSize,
-        boolean learner,
-        String version,
-        List<String> problems,
-        String storage,
-        String downgrade,
-        long dbInUse,
-        long dbQuota) {
-      this(
-          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version, problems,
-          storage, downgrade, dbInUse, dbQuota, index);
-    }
-
-    /** A member that says nothing of its data, whose database has no free space and no quota. */
-    public MemberStatus(
-        long clusterId,
-        long memberId,
-        long leaderId,
-        long term,
-        long index,
-        long revision,
-        long dbSize,
-        boolean learner,
-        String version,
-        List<String> problems) {
-      this(
-          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version, problems,
-          "", "", dbSize, 0);
-    }
-
-    /** A member that reports no problems. */
-    public MemberStatus(
-        long clusterId,
-        long memberId,
-        long leaderId,
-        long term,
-        long index,
-        long revision,
-        long dbSize,
-        boolean learner,
-        String version) {
-      this(
-          clusterId, memberId, leaderId, term, index, revision, dbSize, learner, version,
-          List.of());
-    }
   }
 }

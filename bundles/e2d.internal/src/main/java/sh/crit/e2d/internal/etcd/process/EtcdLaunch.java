@@ -42,15 +42,4 @@ public record EtcdLaunch(
   public EtcdLaunch {
     initialCluster = List.copyOf(initialCluster);
   }
-
-  /** A start that knows no version of a cluster. */
-  public EtcdLaunch(
-      String name, Mode mode, List<Ballot.Founder> initialCluster, String token, boolean readOnly) {
-    this(name, mode, initialCluster, token, readOnly, "");
-  }
-
-  /** A start of an etcd that takes writes. */
-  public EtcdLaunch(String name, Mode mode, List<Ballot.Founder> initialCluster, String token) {
-    this(name, mode, initialCluster, token, false);
-  }
 }

@@ -150,58 +150,6 @@ public interface EtcdRestore {
       Objects.requireNonNull(age, "age");
       Objects.requireNonNull(leases, "leases");
     }
-
-    /** An order that leaves the Raft index and the users as they are. */
-    public Order(
-        Path database,
-        boolean hashed,
-        Path into,
-        String name,
-        List<Ballot.Founder> founders,
-        String token,
-        long bumpRevision,
-        Duration age,
-        long revision,
-        KnownLeases leases) {
-      this(
-          database,
-          hashed,
-          into,
-          name,
-          founders,
-          token,
-          bumpRevision,
-          age,
-          revision,
-          leases,
-          0,
-          Optional.empty());
-    }
-
-    /** An order that goes by the bump and the age alone. */
-    public Order(
-        Path database,
-        boolean hashed,
-        Path into,
-        String name,
-        List<Ballot.Founder> founders,
-        String token,
-        long bumpRevision,
-        Duration age) {
-      this(database, hashed, into, name, founders, token, bumpRevision, age, 0, KnownLeases.NONE);
-    }
-
-    /** An order that leaves all leases as they are. */
-    public Order(
-        Path database,
-        boolean hashed,
-        Path into,
-        String name,
-        List<Ballot.Founder> founders,
-        String token,
-        long bumpRevision) {
-      this(database, hashed, into, name, founders, token, bumpRevision, Duration.ZERO);
-    }
   }
 
   /**

@@ -24,7 +24,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   private static final long MIXER = 0x9e3779b97f4a7c15L;
   private static final Comparator<Lease> BY_ID = Comparator.comparingLong(Lease::id);
 
-  public static final KnownLeases NONE = new KnownLeases(List.of(), false);
+  public static final KnownLeases NONE = new KnownLeases(List.of(), false, false);
 
   /** What becomes of a lease. The order is part of {@link #toBytes}. */
   public enum Fate {
@@ -53,13 +53,6 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
    *     #heir}
    */
   public record Lease(long id, long ttlSeconds, Fate fate, long keys, long unrenewedKeys) {
-    public Lease(long id, long ttlSeconds, Fate fate, long keys) {
-      this(id, ttlSeconds, fate, keys, ANY_KEYS);
-    }
-
-    public Lease(long id, long ttlSeconds, Fate fate) {
-      this(id, ttlSeconds, fate, ANY_KEYS);
-    }
 
     /** Whether it may keep the keys with this fingerprint. */
     public boolean fits(long found) {
@@ -101,10 +94,6 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
 
   public KnownLeases {
     leases = leases.stream().sorted(BY_ID).toList();
-  }
-
-  public KnownLeases(List<Lease> leases, boolean complete) {
-    this(leases, complete, false);
   }
 
   /** Returns the same knowledge, to be applied {@link #strict}ly. */
@@ -158,7 +147,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   }
 
   private Optional<Lease> find(long id) {
-    int at = Collections.binarySearch(leases, new Lease(id, 0, Fate.EXPIRED), BY_ID);
+    int at =
+        Collections.binarySearch(leases, new Lease(id, 0, Fate.EXPIRED, ANY_KEYS, ANY_KEYS), BY_ID);
     return at < 0 ? Optional.empty() : Optional.of(leases.get(at));
   }
 
@@ -170,7 +160,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     List<Lease> entries = new ArrayList<>();
     for (Lease lease : leases) {
       if (lease.unrenewedKeys() != ANY_KEYS) {
-        entries.add(new Lease(0, 0, Fate.EXPIRED, lease.unrenewedKeys()));
+        entries.add(new Lease(0, 0, Fate.EXPIRED, lease.unrenewedKeys(), ANY_KEYS));
       }
       entries.add(lease);
     }
@@ -208,6 +198,6 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
         leases.add(entry);
       }
     }
-    return new KnownLeases(leases, complete);
+    return new KnownLeases(leases, complete, false);
   }
 }

@@ -39,8 +39,8 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
           Map.entry(DEFINITIONS_PATH, DEFINITIONS));
 
   /** An object below the default root. */
-  public KubernetesKey(String resource, String namespace, String name) {
-    this(ROOT, resource, namespace, name);
+  public static KubernetesKey of(String resource, String namespace, String name) {
+    return new KubernetesKey(ROOT, resource, namespace, name);
   }
 
   /** The object of a key, if it has the form of Kubernetes below the default root. */
@@ -79,7 +79,7 @@ public record KubernetesKey(String root, String resource, String namespace, Stri
     String text = KeyText.of(prefix);
     return text.endsWith("/")
         ? of(KeyText.parse(text + "-"))
-            .map(any -> new KubernetesKey(any.resource, any.namespace, ""))
+            .map(any -> KubernetesKey.of(any.resource, any.namespace, ""))
         : Optional.empty();
   }
 

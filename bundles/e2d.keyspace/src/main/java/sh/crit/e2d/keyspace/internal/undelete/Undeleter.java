@@ -121,7 +121,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
     if (review.lines().isEmpty()) {
       last = List.of("no other key is changed or deleted");
     }
-    return new PreparedOrder(
+    return PreparedOrder.of(
         target.clusterId() + " " + survey.basis() + " " + review.basis(),
         Stream.of(survey.effects(), plan.origin(), lacking, review.lines(), survey.limits(), last)
             .flatMap(List::stream)

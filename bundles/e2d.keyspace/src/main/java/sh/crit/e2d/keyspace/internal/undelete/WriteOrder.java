@@ -46,7 +46,7 @@ final class WriteOrder {
           .thenComparingInt(Write::rank)
           .thenComparingInt(Write::place);
 
-  private static final KubernetesKey NO_OBJECT = new KubernetesKey("", "", "");
+  private static final KubernetesKey NO_OBJECT = KubernetesKey.of("", "", "");
 
   enum Phase {
     FIRST,

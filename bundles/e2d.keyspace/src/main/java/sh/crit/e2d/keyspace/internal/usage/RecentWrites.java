@@ -90,13 +90,13 @@ final class RecentWrites {
   }
 
   private Share namespace(KeyGroup counted) {
-    KubernetesKey names = new KubernetesKey("", Prefixes.text(counted.name), "");
+    KubernetesKey names = KubernetesKey.of("", Prefixes.text(counted.name), "");
     return share("", names, counted, sums.namespaces.get(counted.name));
   }
 
   private Share share(KeyGroup counted, KeyGroup written) {
     KubernetesKey names =
-        KubernetesKey.ofPrefix(Prefixes.bytes(counted.name)).orElse(new KubernetesKey("", "", ""));
+        KubernetesKey.ofPrefix(Prefixes.bytes(counted.name)).orElse(KubernetesKey.of("", "", ""));
     return share(Prefixes.text(counted.name), names, counted, written);
   }
 

@@ -47,7 +47,7 @@ class KeySelectionTest {
     "apiextensions.k8s.io/customresourcedefinitions/w.x.io,customresourcedefinitions,'',w.x.io"
   })
   void keysOfKubernetesAreObjects(String path, String resource, String namespace, String name) {
-    KubernetesKey object = new KubernetesKey(resource, namespace, name);
+    KubernetesKey object = KubernetesKey.of(resource, namespace, name);
     assertEquals(Optional.of(object), KubernetesKey.of(Bytes.of("/registry/" + path)));
     assertEquals(Bytes.of("/registry/" + path), object.key());
   }

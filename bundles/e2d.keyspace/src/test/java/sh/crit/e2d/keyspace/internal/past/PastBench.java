@@ -35,6 +35,8 @@ import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
@@ -108,7 +110,8 @@ public final class PastBench implements AutoCloseable {
 
   private BackupNode node() {
     Duration day = Duration.ofDays(1);
-    BackupFormat form = new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+    BackupFormat form =
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
     return new BackupNode(
         new BackupSettings(
             url,
@@ -124,7 +127,9 @@ public final class PastBench implements AutoCloseable {
             Duration.ZERO,
             false,
             files().database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             stores,
             client.cluster(),
@@ -198,7 +203,7 @@ public final class PastBench implements AutoCloseable {
         new ChunkStore(
             CIPHER,
             Optional.empty(),
-            new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+            BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
             Path.of(System.getProperty("java.io.tmpdir")));
     Recorder recorder =
         new Recorder(

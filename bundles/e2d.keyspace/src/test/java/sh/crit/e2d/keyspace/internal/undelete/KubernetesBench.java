@@ -121,7 +121,7 @@ final class KubernetesBench implements AutoCloseable {
   PreparedOrder prepare(String flags, boolean confirming) throws E2dException {
     String subject = flags.replace("~", root).replace("@", "--at=" + state);
     return undeleter.prepare(
-        (Order.Undelete) new Order(Order.Kind.UNDELETE, subject, "").intent(),
+        (Order.Undelete) Order.of(Order.Kind.UNDELETE, subject, "").intent(),
         confirming,
         new Undeletions.Target(1, revision(), List.of(etcd.clientUrl), Long.MAX_VALUE),
         line -> progress.accept(line));

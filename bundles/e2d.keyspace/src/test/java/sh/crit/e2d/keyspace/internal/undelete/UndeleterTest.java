@@ -132,7 +132,7 @@ class UndeleterTest {
   }
 
   private PreparedOrder prepare(String flags, boolean confirming) throws E2dException {
-    Undelete order = (Undelete) new Order(Order.Kind.UNDELETE, flags, "").intent();
+    Undelete order = (Undelete) Order.of(Order.Kind.UNDELETE, flags, "").intent();
     return undeleter.prepare(
         order, confirming, new Undeletions.Target(1, revision(), urls, room), progress);
   }
@@ -184,7 +184,7 @@ class UndeleterTest {
       bench.compact();
       Undeletions.Target target =
           new Undeletions.Target(2, before, List.of(bench.etcd.clientUrl), room);
-      Undelete order = new Undelete("", "/k/", "", "", false, "" + before, false);
+      Undelete order = new Undelete("", "/k/", "", "", false, "" + before, false, "");
       assertSays(
           "restores 1 key: «/k/namespaces/n»",
           there.prepare(order, false, target, progress).effects().toString());
@@ -304,7 +304,7 @@ class UndeleterTest {
       Undeletions.Target target =
           new Undeletions.Target(2, revision, List.of(bench.etcd.clientUrl), room);
       there
-          .prepare(new Undelete("a", "", "", "", false, "", false), false, target, progress)
+          .prepare(new Undelete("a", "", "", "", false, "", false, ""), false, target, progress)
           .action()
           .run();
       assertEquals(
@@ -485,7 +485,7 @@ class UndeleterTest {
   @Test
   void aNodeThatLacksTheLatestChangesDoesNotChooseAnOlderDeletion() {
     write("stale=1", "stale");
-    Undelete order = new Undelete("stale", "", "", "", false, "", false);
+    Undelete order = new Undelete("stale", "", "", "", false, "", false, "");
     Undeletions.Target ahead = new Undeletions.Target(1, revision() + 100, urls, room);
     assertSays(
         "behind the cluster",

@@ -27,8 +27,8 @@ public record ApplianceLayout(Path home, Path plugins) {
     plugins = plugins.toAbsolutePath().normalize();
   }
 
-  public ApplianceLayout(Path home) {
-    this(home, home.resolve("plugins"));
+  public static ApplianceLayout at(Path home) {
+    return new ApplianceLayout(home, home.resolve("plugins"));
   }
 
   /** The feature file of a mode. */

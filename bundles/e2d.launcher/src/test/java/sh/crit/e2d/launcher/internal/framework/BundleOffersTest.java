@@ -39,8 +39,8 @@ class BundleOffersTest {
 
     assertEquals(
         Set.of("static", "aws/tags", "aws/autoscaling-group"),
-        BundleOffers.DISCOVERY_TYPES.of(new ApplianceLayout(home)));
-    assertEquals(Set.of(), BundleOffers.STORAGE_SCHEMES.of(new ApplianceLayout(home)));
+        BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
+    assertEquals(Set.of(), BundleOffers.STORAGE_SCHEMES.of(ApplianceLayout.at(home)));
   }
 
   /** An unverified plugin must not change the requirements of one of the appliance's own types. */
@@ -51,12 +51,12 @@ class BundleOffersTest {
 
     assertEquals(
         Set.of("file;needs=path", "other;needs=name"),
-        BundleOffers.DISCOVERY_TYPES.of(new ApplianceLayout(home)));
+        BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
   }
 
   @Test
   void namesAPluginThatIsNotAJar() throws IOException {
-    ApplianceLayout layout = new ApplianceLayout(home);
+    ApplianceLayout layout = ApplianceLayout.at(home);
     assertEquals(Set.of(), BundleOffers.DISCOVERY_TYPES.of(layout));
     assertTrue(
         BundleOffers.plugins(layout).endsWith("plugins holds none"), BundleOffers.plugins(layout));
@@ -76,7 +76,7 @@ class BundleOffersTest {
     Files.writeString(home.resolve("bundles/half.jar"), "PK");
 
     assertThrows(
-        IOException.class, () -> BundleOffers.DISCOVERY_TYPES.of(new ApplianceLayout(home)));
+        IOException.class, () -> BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
   }
 
   /** The node may have data that it must serve. */
@@ -87,7 +87,7 @@ class BundleOffersTest {
     Files.setPosixFilePermissions(plugins, Set.of());
     try {
       assumeFalse(Files.isReadable(plugins), "the superuser may read everything");
-      ApplianceLayout layout = new ApplianceLayout(home);
+      ApplianceLayout layout = ApplianceLayout.at(home);
 
       assertEquals(Set.of("static"), BundleOffers.DISCOVERY_TYPES.of(layout));
       String told = BundleOffers.plugins(layout);

@@ -21,7 +21,7 @@ class FeatureReaderTest {
 
   @BeforeEach
   void unpack() throws IOException {
-    layout = new ApplianceLayout(home);
+    layout = ApplianceLayout.at(home);
     TestAppliance.emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(home.resolve("bundles"));

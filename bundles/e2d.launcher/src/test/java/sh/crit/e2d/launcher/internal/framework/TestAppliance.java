@@ -26,7 +26,7 @@ public final class TestAppliance {
   private final ApplianceLayout layout;
 
   public TestAppliance(Path home) throws IOException {
-    layout = new ApplianceLayout(CommandHeaders.install(home));
+    layout = ApplianceLayout.at(CommandHeaders.install(home));
     emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(layout.bundle("x", "1").getParent());

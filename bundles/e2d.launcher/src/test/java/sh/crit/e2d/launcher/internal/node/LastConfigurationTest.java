@@ -66,7 +66,7 @@ class LastConfigurationTest {
 
   private LastConfiguration last(String home) {
     return new LastConfiguration(
-        new ApplianceLayout(directory.resolve(home)),
+        ApplianceLayout.at(directory.resolve(home)),
         Map.of("XDG_STATE_HOME", directory.resolve("state").toString()));
   }
 }

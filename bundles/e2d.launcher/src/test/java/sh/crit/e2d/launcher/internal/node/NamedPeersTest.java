@@ -32,7 +32,7 @@ class NamedPeersTest {
     LoadResult read =
         new ConfigurationLoader(Set.of())
             .load(new ConfigurationSource.StandardInput(text), Map.of());
-    return new NamedPeers(new ApplianceLayout(dir), "1", read.configuration()).areOnly(MEMBERS);
+    return new NamedPeers(ApplianceLayout.at(dir), "1", read.configuration()).areOnly(MEMBERS);
   }
 
   private boolean inFile(String lines) throws Exception {

@@ -164,9 +164,6 @@ public record BackupObjectNames(String newest) {
    *     number}
    */
   public record Place(String base, long number, long from, long last) {
-    public Place(String base, long number, long from) {
-      this(base, number, from, number);
-    }
 
     public boolean isMerged() {
       return last > number;
@@ -200,7 +197,7 @@ public record BackupObjectNames(String newest) {
 
   /** The object that earlier versions of e2d take for the first chunk, and at which they wait. */
   public String barrier(String base) {
-    return chunk(new Place(base, 1, 0));
+    return chunk(new Place(base, 1, 0, 1));
   }
 
   /** The place of a chunk with this name; empty for another object. */

@@ -52,11 +52,7 @@ public record Entry(
    *     the backup; or empty
    */
   public record Agreement(long member, Set<Long> agreed, String suspect) {
-    public static final Agreement NONE = new Agreement(0, Set.of());
-
-    public Agreement(long member, Set<Long> agreed) {
-      this(member, agreed, "");
-    }
+    public static final Agreement NONE = new Agreement(0, Set.of(), "");
   }
 
   /**
@@ -119,7 +115,16 @@ public record Entry(
   static Entry undescribed(String id, StoredObject object, Optional<Entry> like) {
     Origin from = like.map(Entry::origin).orElse(Origin.UNKNOWN);
     Origin origin =
-        new Origin(from.clusterId(), BackupObjectNames.revision(id), 0, 0, "", "", from.timeline());
+        new Origin(
+            from.clusterId(),
+            BackupObjectNames.revision(id),
+            0,
+            0,
+            "",
+            "",
+            from.timeline(),
+            0,
+            DivergedSource.UNKNOWN);
     Optional<SealFormat> seal = BackupObjectNames.seal(object.name());
     Report named = Report.unread(object.size(), BackupObjectNames.compression(object.name()), seal);
     return of(id, object.name(), BackupObjectNames.time(id), origin, named);
@@ -193,7 +198,17 @@ public record Entry(
 
   /** Adds what the first chunk of changes after it says about it. */
   public Entry describedBy(long clusterId, String sha256) {
-    Origin known = new Origin(clusterId, origin.revision(), 0, 0, "", "", origin.timeline());
+    Origin known =
+        new Origin(
+            clusterId,
+            origin.revision(),
+            0,
+            0,
+            "",
+            "",
+            origin.timeline(),
+            0,
+            DivergedSource.UNKNOWN);
     Stored hashed = new Stored(stored().bytes(), sha256);
     Report all =
         new Report(report.database(), hashed, report.compression(), seal(), 0, report.keyId());

@@ -27,18 +27,8 @@ public record Origin(
     Timeline timeline,
     long authVersion,
     DivergedSource source) {
-  public static final Origin UNKNOWN = new Origin(0, 0, 0, 0, "", "", new Timeline(0, false, 0));
-
-  public Origin(
-      long clusterId,
-      long revision,
-      long term,
-      long index,
-      String etcdVersion,
-      String node,
-      Timeline timeline) {
-    this(clusterId, revision, term, index, etcdVersion, node, timeline, 0, DivergedSource.UNKNOWN);
-  }
+  public static final Origin UNKNOWN =
+      new Origin(0, 0, 0, 0, "", "", new Timeline(0, false, 0), 0, DivergedSource.UNKNOWN);
 
   public Origin withAuth(long version) {
     return new Origin(

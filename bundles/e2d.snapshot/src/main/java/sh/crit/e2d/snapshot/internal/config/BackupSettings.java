@@ -60,41 +60,6 @@ public record BackupSettings(
   private static final Duration AUTO_KEEP_CHANGES = Duration.ofDays(7);
   private static final long NOT_SET = -1;
 
-  /** Settings that save no files of a control plane. */
-  public BackupSettings(
-      String url,
-      Duration interval,
-      BackupFormat form,
-      Optional<Path> caKey,
-      NodeFiles files,
-      String clientUrl,
-      Duration drillInterval,
-      RetentionPolicy retention,
-      Duration deltaInterval,
-      boolean auto,
-      Duration keepChanges,
-      boolean companion,
-      Path database,
-      Optional<String> restoreFrom) {
-    this(
-        url,
-        interval,
-        form,
-        caKey,
-        files,
-        clientUrl,
-        drillInterval,
-        retention,
-        deltaInterval,
-        auto,
-        keepChanges,
-        companion,
-        database,
-        restoreFrom,
-        FileSettings.OFF,
-        InheritedEncryption.DECIDED);
-  }
-
   /**
    * Converts the properties of Config Admin.
    *

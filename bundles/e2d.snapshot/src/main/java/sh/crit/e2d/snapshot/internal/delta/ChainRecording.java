@@ -241,7 +241,7 @@ final class ChainRecording {
   /** Stores the pending changes like {@link #flush}, and reads them back. */
   void flushVerified(Catalog catalog, Recorder.Sources sources, Optional<OwnMember.Position> now)
       throws E2dException {
-    String object = catalog.names().chunk(new Place(base.id(), number + 1, reach + 1));
+    String object = catalog.names().chunk(new Place(base.id(), number + 1, reach + 1, number + 1));
     flush(catalog, sources.chunks(), now);
     sources.chains().readBack(catalog, object, tip);
   }

@@ -71,7 +71,12 @@ public final class ChainTail implements Replication.Tail {
     try (Catalog catalog = opening.open()) {
       if (last.isPresent()) {
         Chunk before = last.get();
-        Place next = new Place(before.head().base(), before.place().last() + 1, revision + 1);
+        Place next =
+            new Place(
+                before.head().base(),
+                before.place().last() + 1,
+                revision + 1,
+                before.place().last() + 1);
         if (catalog.store().find(catalog.names().chunk(next)).isPresent()) {
           // After a failure the search finds out whether a backup goes beyond it.
           last = Optional.empty();

@@ -19,17 +19,6 @@ record Chunk(String object, Head head, String sha256, boolean sealed, long bytes
   /** The last revision of an original, its time, and the position in the raft log. */
   record End(long revision, long millis, long term, long index) {}
 
-  /** An original, as the recorder writes it. */
-  Chunk(String object, Head head, String sha256, boolean sealed, long bytes) {
-    this(
-        object,
-        head,
-        sha256,
-        sealed,
-        bytes,
-        List.of(new End(head.to(), head.last().toEpochMilli(), head.term(), head.index())));
-  }
-
   /** Describes the object that holds these neighbours. */
   static Chunk merged(String object, List<Chunk> parts) {
     Head first = parts.get(0).head();
@@ -92,7 +81,7 @@ record Chunk(String object, Head head, String sha256, boolean sealed, long bytes
       long index,
       String previous) {
     BackupObjectNames.Place place() {
-      return new BackupObjectNames.Place(base, number, from);
+      return new BackupObjectNames.Place(base, number, from, number);
     }
   }
 }

@@ -61,9 +61,6 @@ public final class ChunkIndex {
 
   /** The times of the revisions of one chunk. */
   private record Times(long from, LongBuffer millis) {
-    Times(long from, long[] millis) {
-      this(from, LongBuffer.wrap(millis));
-    }
 
     boolean has(long revision) {
       return revision >= from && revision < from + millis.limit();
@@ -249,7 +246,7 @@ public final class ChunkIndex {
                     piece.object(),
                     revision -> millis.add(revision.observed().toEpochMilli()));
             requireFit(piece, chunk, Optional.empty());
-            return new Times(piece.from(), millis.build().toArray());
+            return new Times(piece.from(), LongBuffer.wrap(millis.build().toArray()));
           });
       timed.add(times);
       if (timed.size() > MAX_TIMED) {

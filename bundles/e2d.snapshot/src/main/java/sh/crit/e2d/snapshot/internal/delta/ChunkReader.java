@@ -79,7 +79,13 @@ final class ChunkReader {
       Chunk.Head head = head();
       records(head, sink);
       long bytes = endHashing();
-      return new Chunk(object, head, end(), sealed, bytes);
+      return new Chunk(
+          object,
+          head,
+          end(),
+          sealed,
+          bytes,
+          List.of(new Chunk.End(head.to(), head.last().toEpochMilli(), head.term(), head.index())));
     } catch (EOFException e) {
       throw UnusableObjectException.damaged(url, "ends too early");
     } catch (UTFDataFormatException e) {

@@ -183,7 +183,8 @@ public record StateExporter(
             terms.revision(),
             notes,
             base.origin().clusterId() == 0 ? "" : HexId.format(base.origin().clusterId()),
-            base.origin().node());
+            base.origin().node(),
+            Optional.empty());
       } catch (E2dException e) {
         if (e.code() != ErrorCode.NOT_FOUND || !ways.hasNext()) {
           throw ReplayFailure.offering("e2d snapshot export --file " + target, e);
@@ -260,7 +261,9 @@ public record StateExporter(
         RestoreTime.BUMP,
         terms.age(),
         terms.revision(),
-        terms.leases());
+        terms.leases(),
+        0,
+        Optional.empty());
   }
 
   private void appendHash(Path database) throws IOException {

@@ -111,7 +111,7 @@ public record LeaseFates(long revision, long asOf, long now, boolean rewinds) {
     return new Basis(
         revision,
         Optional.of(Instant.ofEpochMilli(asOf + slack)),
-        new KnownLeases(known, last.millis() >= backupMillis),
+        new KnownLeases(known, last.millis() >= backupMillis, false),
         last.millis());
   }
 

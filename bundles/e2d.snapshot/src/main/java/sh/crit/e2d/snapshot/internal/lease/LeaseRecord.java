@@ -54,12 +54,9 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
       long until,
       long keys,
       long unrenewedKeys) {
-    Lease(long id, long ttlSeconds, long deadline, long since, long until, long keys) {
-      this(id, ttlSeconds, deadline, since, until, keys, KnownLeases.ANY_KEYS);
-    }
 
     Lease withKeys(long now) {
-      return new Lease(id, ttlSeconds, deadline, since, until, now);
+      return new Lease(id, ttlSeconds, deadline, since, until, now, KnownLeases.ANY_KEYS);
     }
 
     Lease withUnrenewedKeys(long now) {
@@ -97,7 +94,8 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
     List<Lease> entries = new ArrayList<>();
     for (Lease lease : leases) {
       if (lease.unrenewedKeys() != KnownLeases.ANY_KEYS) {
-        entries.add(new Lease(lease.id(), 0, 0, 0, PREFIX, lease.unrenewedKeys()));
+        entries.add(
+            new Lease(lease.id(), 0, 0, 0, PREFIX, lease.unrenewedKeys(), KnownLeases.ANY_KEYS));
       }
       entries.add(lease);
     }

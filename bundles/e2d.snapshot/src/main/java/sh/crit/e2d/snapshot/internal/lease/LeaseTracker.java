@@ -166,7 +166,13 @@ final class LeaseTracker {
         || before.lease().ttlSeconds() != live.ttlSeconds()) {
       return new Tracked(
           new Lease(
-              live.id(), live.ttlSeconds(), deadline, now.revision(), 0, KnownLeases.ANY_KEYS),
+              live.id(),
+              live.ttlSeconds(),
+              deadline,
+              now.revision(),
+              0,
+              KnownLeases.ANY_KEYS,
+              KnownLeases.ANY_KEYS),
           0,
           now.millis());
     }
@@ -187,7 +193,8 @@ final class LeaseTracker {
             was.deadline(),
             was.since(),
             now.revision(),
-            gone.isSession() ? 0 : KnownLeases.ANY_KEYS),
+            gone.isSession() ? 0 : KnownLeases.ANY_KEYS,
+            KnownLeases.ANY_KEYS),
         0,
         now.millis());
   }

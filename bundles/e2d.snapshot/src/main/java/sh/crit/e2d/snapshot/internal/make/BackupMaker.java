@@ -354,7 +354,8 @@ public final class BackupMaker {
           first ? CompletableFuture.completedFuture(Set.of()) : majority.compare();
       Set<Long> agreed = majority.await(compared);
       majority.requireUncontradicted(memberId);
-      Entry entry = written.with(new Entry.Agreement(memberId, agreed)).verifiedAt(clock.instant());
+      Entry entry =
+          written.with(new Entry.Agreement(memberId, agreed, "")).verifiedAt(clock.instant());
       writer.add(catalog, entry);
       if (first) {
         majority.compareLater(entry);

@@ -97,7 +97,7 @@ public record FileBackup(
       Report report = writer.upload(catalog, object, member::snapshot, FileBackup::log);
       Entry written = Entry.of(id, object, clock.instant(), origin, report);
       reader().verify(catalog.store(), written, FileBackup::log);
-      Entry.Agreement alone = new Entry.Agreement(member.applied().memberId(), Set.of());
+      Entry.Agreement alone = new Entry.Agreement(member.applied().memberId(), Set.of(), "");
       writer.add(catalog, written.with(alone).verifiedAt(clock.instant()));
       LOG.info("backup {}: revision {}, from the member's files, verified", id, origin.revision());
     } catch (E2dException e) {
@@ -111,7 +111,7 @@ public record FileBackup(
     BackupFormat form = settings.form();
     if (settings.caKey().isPresent()
         && settings.inheritance().isDue(BackupWriter.isEncrypted(listing))) {
-      form = new BackupFormat(form.family(), true, form.packing());
+      form = BackupFormat.unpadded(form.family(), true, form.packing());
     }
     return new BackupWriter(settings, form, new BackupEncoder(cipher, cores));
   }

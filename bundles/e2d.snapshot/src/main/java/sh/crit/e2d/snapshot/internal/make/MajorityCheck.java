@@ -133,7 +133,7 @@ public record MajorityCheck(
         result.thenAccept(agreed -> {
           if (agreed.contains(memberId)) {
             background.accept(
-                () -> recordAgreement(backup.id(), new Entry.Agreement(memberId, agreed)));
+                () -> recordAgreement(backup.id(), new Entry.Agreement(memberId, agreed, "")));
           }
         });
   }

@@ -13,6 +13,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
@@ -148,7 +149,9 @@ public class OwnMember {
         status.index(),
         status.version(),
         node.get(),
-        Timeline.FIRST);
+        Timeline.FIRST,
+        0,
+        DivergedSource.UNKNOWN);
   }
 
   /** Returns the version of its users and roles; 0 if that cannot be told now. */

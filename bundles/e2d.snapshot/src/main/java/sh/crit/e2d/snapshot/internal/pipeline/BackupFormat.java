@@ -36,8 +36,9 @@ public record BackupFormat(
   }
 
   /** A format in which nothing is compressed before it is encrypted. */
-  public BackupFormat(Family family, boolean encrypted, CompressionSettings packing) {
-    this(family, encrypted, packing, false);
+  public static BackupFormat unpadded(
+      Family family, boolean encrypted, CompressionSettings packing) {
+    return new BackupFormat(family, encrypted, packing, false);
   }
 
   /** The compression that is the outermost layer of the object. */

@@ -72,7 +72,8 @@ final class CopyOffers implements Backups {
         offer.verified(),
         offer.clusterId(),
         offer.term(),
-        offer.index());
+        offer.index(),
+        0);
   }
 
   private E2dException nothingToCopy() {

@@ -61,7 +61,7 @@ public record Fetcher(
   static final String OPERATION = "snapshot.fetch";
   private static final Duration SILENCE = Duration.ofMinutes(1);
   private static final BackupFormat PLAIN =
-      new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+      BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
 
   private static final int ATTEMPTS = 3;
 

@@ -15,7 +15,7 @@ class BackupObjectNamesTest {
   @ValueSource(longs = {0, 9, 999_999_999_999_999_999L, 8_000_000_000_000_000_000L})
   void ownNamesAreRead(long revision) {
     String id = BackupObjectNames.id(Instant.parse("2031-12-31T23:59:59Z"), revision, -1);
-    BackupObjectNames.Place place = new BackupObjectNames.Place(id, 1, revision);
+    BackupObjectNames.Place place = new BackupObjectNames.Place(id, 1, revision, 1);
 
     assertEquals(Optional.of(id), names.idOfSidecar(names.sidecar(id)));
     assertEquals(Optional.of(place), names.place(names.chunk(place)));

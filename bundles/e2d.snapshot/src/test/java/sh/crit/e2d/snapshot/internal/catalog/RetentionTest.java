@@ -34,7 +34,7 @@ class RetentionTest {
             id,
             id + ".db",
             time,
-            new Origin(cluster, revision, 1, 1, "", "", Timeline.FIRST),
+            new Origin(cluster, revision, 1, 1, "", "", Timeline.FIRST, 0, DivergedSource.UNKNOWN),
             new Report(
                 DbDigest.UNKNOWN,
                 new Stored(1, "00"),

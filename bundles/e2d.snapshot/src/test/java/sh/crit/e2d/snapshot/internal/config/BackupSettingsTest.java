@@ -61,7 +61,7 @@ class BackupSettingsTest {
 
     assertEquals(Duration.ofMinutes(5), settings.interval());
     assertEquals(
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.OWN, false, new CompressionSettings(Compression.GZIP, 1)),
         settings.form());
     assertEquals(Optional.empty(), settings.caKey());

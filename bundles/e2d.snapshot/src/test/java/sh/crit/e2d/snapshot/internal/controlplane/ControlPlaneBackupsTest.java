@@ -49,7 +49,7 @@ class ControlPlaneBackupsTest {
   void startCompanion() throws Exception {
     bench = new Bench(dir);
     bench.companion = true;
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     bench.controlPlane = new FileSettings(true, "kubeadm", List.of());
     node = start(bench, planes);
   }

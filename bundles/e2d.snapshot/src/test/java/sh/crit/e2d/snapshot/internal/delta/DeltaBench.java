@@ -25,6 +25,8 @@ import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
@@ -58,7 +60,7 @@ final class DeltaBench implements AutoCloseable {
 
   DeltaBench(Path dir, boolean encrypted) throws Exception {
     this.dir = dir;
-    form = new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE);
+    form = BackupFormat.unpadded(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE);
     Files.createDirectories(dir.resolve("store"));
     Files.createDirectories(dir.resolve("node"));
     caKey = Files.copy(SampleSnapshots.KEY.orElseThrow(), dir.resolve("ca.key"));
@@ -90,7 +92,9 @@ final class DeltaBench implements AutoCloseable {
             Duration.ZERO,
             false,
             new NodeFiles(dir.resolve("node")).database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             stores,
             client.cluster(),

@@ -23,7 +23,16 @@ class MergePlanTest {
               new Chunk.Head("", 1, n, n, n, Instant.EPOCH, Instant.EPOCH, 0, 0, ""),
               "",
               false,
-              bytes));
+              bytes,
+              List.of(
+                  new Chunk.End(
+                      new Chunk.Head("", 1, n, n, n, Instant.EPOCH, Instant.EPOCH, 0, 0, "").to(),
+                      new Chunk.Head("", 1, n, n, n, Instant.EPOCH, Instant.EPOCH, 0, 0, "")
+                          .last()
+                          .toEpochMilli(),
+                      new Chunk.Head("", 1, n, n, n, Instant.EPOCH, Instant.EPOCH, 0, 0, "").term(),
+                      new Chunk.Head("", 1, n, n, n, Instant.EPOCH, Instant.EPOCH, 0, 0, "")
+                          .index()))));
       for (List<Chunk> group : MergePlan.of(n % 6 == 0 ? chain : List.of(), Chunk::bytes)) {
         Chunk merged = Chunk.merged(group.get(0).object(), group);
         assertTrue(merged.bytes() <= MergedChunks.MAX_BYTES);

@@ -24,12 +24,15 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups.Offer;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -92,7 +95,7 @@ final class RemainsBench implements AutoCloseable {
             new BackupSettings(
                 dir.resolve("store/etcd.snapshot").toUri().toString(),
                 Duration.ofMinutes(5),
-                new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
+                BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
                 SampleSnapshots.KEY,
                 new NodeFiles(etcd.dataDir),
                 etcd.clientUrl,
@@ -103,7 +106,9 @@ final class RemainsBench implements AutoCloseable {
                 Duration.ZERO,
                 false,
                 new NodeFiles(etcd.dataDir).database(),
-                Optional.empty()),
+                Optional.empty(),
+                FileSettings.OFF,
+                InheritedEncryption.DECIDED),
             new NodeParts(
                 stores,
                 client.cluster(),
@@ -182,7 +187,12 @@ final class RemainsBench implements AutoCloseable {
                 etcd.name,
                 List.of(new Ballot.Founder(etcd.name, etcd.peerUrl)),
                 etcd.name,
-                0));
+                0,
+                Duration.ZERO,
+                0,
+                KnownLeases.NONE,
+                0,
+                Optional.empty()));
     return etcd.foundAlone().awaitServing();
   }
 

@@ -35,6 +35,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -321,7 +322,18 @@ class RemainsTest {
         .restorer(former)
         .restore(
             new EtcdRestore.Order(
-                database, false, founder.dataDir, founder.name, founders, "new", 0));
+                database,
+                false,
+                founder.dataDir,
+                founder.name,
+                founders,
+                "new",
+                0,
+                Duration.ZERO,
+                0,
+                KnownLeases.NONE,
+                0,
+                Optional.empty()));
     founder.foundAlone();
     await().atMost(PATIENCE).until(() -> founder.logText().contains("starting a new election"));
     founder.kill();

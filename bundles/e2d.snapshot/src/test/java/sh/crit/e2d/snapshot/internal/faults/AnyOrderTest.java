@@ -262,6 +262,7 @@ class AnyOrderTest {
         offer.term(),
         offer.index(),
         offer.time().toEpochMilli(),
-        offer.verified());
+        offer.verified(),
+        0);
   }
 }

@@ -84,7 +84,7 @@ class ChunkLayersTest {
   void aFullChunkHasZstdUnlessGzipIsConfigured(
       Compression configured, int level, int size, Compression inner) throws Exception {
     BackupFormat form =
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.OWN, false, new CompressionSettings(configured, level));
     byte[] chunk = chunk(form, "a".repeat(size));
     try (InputStream opened = new GZIPInputStream(new ByteArrayInputStream(chunk))) {
@@ -94,7 +94,8 @@ class ChunkLayersTest {
 
   @Test
   void aFullEncryptedChunkIsNotCompressed() throws Exception {
-    BackupFormat form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    BackupFormat form =
+        BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     assertTrue(chunk(form, "a".repeat(5_000_000)).length > 5_000_000);
   }
 

@@ -35,7 +35,8 @@ import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 @ExtendWith(Quiet.class)
 class EveryStepTest {
   private static final BackupFormat SEALED =
-      new BackupFormat(BackupFormat.Family.OWN, true, new CompressionSettings(Compression.GZIP, 0));
+      BackupFormat.unpadded(
+          BackupFormat.Family.OWN, true, new CompressionSettings(Compression.GZIP, 0));
 
   @TempDir(factory = MemoryDir.class)
   Path dir;
@@ -43,9 +44,9 @@ class EveryStepTest {
   /** Other compressions take the same steps. */
   static List<BackupFormat> forms() {
     return List.of(
-        new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
         SEALED,
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 0)));
   }
 

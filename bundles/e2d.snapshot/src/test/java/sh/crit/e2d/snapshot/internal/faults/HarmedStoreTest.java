@@ -163,7 +163,7 @@ class HarmedStoreTest {
   /** At its beginning damage can look like another key, and a wrong key is not passed over. */
   @Test
   void aDamagedBeginningIsNotTakenForAnotherKey() throws Exception {
-    prepare(new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE));
+    prepare(BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE));
     long reached = world.etcd.revision;
     String url = world.list().get(0).url();
     String name = url.substring(world.store.folder.length());

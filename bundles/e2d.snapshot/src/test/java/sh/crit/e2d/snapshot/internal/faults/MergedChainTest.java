@@ -64,7 +64,8 @@ class MergedChainTest {
   /** Records chunks that are due, so that the next round merges them. */
   private void prepare(int count) throws Exception {
     world =
-        new World(dir, new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE));
+        new World(
+            dir, BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE));
     world.keepChanges = Duration.ofDays(7);
     chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, world.form, dir);
     base = world.backup();

@@ -214,7 +214,21 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesSt
   public MemberStatus status(String endpoint, Duration deadline) {
     long now = of(endpoint).revision();
     return new MemberStatus(
-        clusterId, 1, leaderId, term, 39 + authVersion + now, now, 0, false, version);
+        clusterId,
+        1,
+        leaderId,
+        term,
+        39 + authVersion + now,
+        now,
+        0,
+        false,
+        version,
+        List.of(),
+        "",
+        "",
+        0,
+        0,
+        39 + authVersion + now);
   }
 
   private void step(String what) throws E2dException {

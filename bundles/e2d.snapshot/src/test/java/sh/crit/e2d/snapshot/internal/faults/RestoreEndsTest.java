@@ -156,7 +156,7 @@ class RestoreEndsTest {
   @Test
   void changesAreNotGivenUpForABackupWhoseDatabaseAloneIsIntact() throws Exception {
     world.form =
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.OWN, false, new CompressionSettings(Compression.GZIP, 1));
     world.store.objects.clear();
     world.backup();

@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 /** The store of a {@link HistorySchedule}, its disk, and the trace of all writes. */
 final class SharedStore implements Disks {
   static final BackupFormat FORMAT =
-      new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+      BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
   private static final long DISK = 200_000_000_000L;
   private static final Pattern SIDECAR = Pattern.compile(".*history/\\d[^.]*\\.json");
 

@@ -21,6 +21,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -164,7 +166,7 @@ public final class SimulatedWeek {
         new BackupSettings(
             "mem://store/etcd.snapshot",
             Duration.ofMinutes(5),
-            new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
+            BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
             SampleSnapshots.KEY,
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
@@ -175,7 +177,9 @@ public final class SimulatedWeek {
             WEEK,
             false,
             new NodeFiles(dir.resolve("data")).database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             store.everywhere(),
             etcd,

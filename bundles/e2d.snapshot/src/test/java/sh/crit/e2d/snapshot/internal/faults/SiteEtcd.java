@@ -56,7 +56,13 @@ final class SiteEtcd extends FakeEtcd implements EtcdChangesStub {
         data.revision(),
         site.large ? 100 << 20 : 0,
         false,
-        data.version());
+        data.version(),
+        List.of(),
+        "",
+        "",
+        site.large ? 100 << 20 : 0,
+        0,
+        data.term() + data.writes().size());
   }
 
   @Override

@@ -18,6 +18,8 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
@@ -98,7 +100,9 @@ final class SiteNode {
         Duration.ZERO,
         site.companions,
         files.database(),
-        Optional.empty());
+        Optional.empty(),
+        FileSettings.OFF,
+        InheritedEncryption.DECIDED);
   }
 
   private void turn(Timing core) {

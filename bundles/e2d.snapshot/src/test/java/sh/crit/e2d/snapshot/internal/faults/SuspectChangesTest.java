@@ -41,7 +41,7 @@ class SuspectChangesTest {
     world.record(1);
     agreed = world.node().service().make(false, line -> {});
     new Catalog(new MemoryStore(world.store), new CatalogCache())
-        .update(agreed.id(), entry -> entry.with(new Entry.Agreement(1, Set.of(1L, 2L, 3L))));
+        .update(agreed.id(), entry -> entry.with(new Entry.Agreement(1, Set.of(1L, 2L, 3L), "")));
   }
 
   private void note(long member) throws Exception {

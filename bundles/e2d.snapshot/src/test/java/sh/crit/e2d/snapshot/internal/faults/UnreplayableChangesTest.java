@@ -26,6 +26,8 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
@@ -153,7 +155,9 @@ class UnreplayableChangesTest {
             Duration.ZERO,
             false,
             new NodeFiles(dir.resolve("data")).database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             stores,
             etcd,

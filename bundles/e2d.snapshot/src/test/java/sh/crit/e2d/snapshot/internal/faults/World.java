@@ -24,6 +24,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.delta.Chains;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
 import sh.crit.e2d.snapshot.internal.delta.Recorder;
@@ -139,7 +141,9 @@ final class World {
             keepChanges,
             false,
             new NodeFiles(dir.resolve("data")).database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             through,
             etcd,
@@ -232,7 +236,7 @@ final class World {
   /** Puts a backup in the Go program's format where the newest one belongs; returns its bytes. */
   byte[] goProgramsBackup() throws Exception {
     BackupFormat go =
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 0));
     byte[] bytes = SampleSnapshots.backup(go, ModelEtcd.encode(etcd.at(etcd.revision)));
     store.put("etcd.snapshot", bytes, Condition.NONE);

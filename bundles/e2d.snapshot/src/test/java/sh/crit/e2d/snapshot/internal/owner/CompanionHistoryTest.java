@@ -18,6 +18,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
+import sh.crit.e2d.snapshot.internal.catalog.DivergedSource;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Timeline;
 import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
@@ -135,7 +136,7 @@ class CompanionHistoryTest {
   }
 
   private static Origin origin(long revision, long term, long index) {
-    return new Origin(7, revision, term, index, "", "", Timeline.FIRST);
+    return new Origin(7, revision, term, index, "", "", Timeline.FIRST, 0, DivergedSource.UNKNOWN);
   }
 
   @Test

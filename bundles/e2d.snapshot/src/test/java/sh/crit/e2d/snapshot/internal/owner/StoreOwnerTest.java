@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -263,7 +264,7 @@ class StoreOwnerTest {
   @Test
   void aRecordWithoutTheKeyCountsForNothing() throws Exception {
     successor();
-    first.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    first.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     assertEquals(Verdict.OWNER, first.turn(first.node(), DOWN));
   }
 
@@ -302,7 +303,8 @@ class StoreOwnerTest {
   void aSiteThatStartedWhileItsStoreFailedDoesNotTakeItBack() throws Exception {
     Bench next = successor();
     next.backup(next.node(), 5000);
-    Claimant.Past late = new Claimant.Past(false, false, "", Long.MAX_VALUE, first.timing.millis());
+    Claimant.Past late =
+        new Claimant.Past(false, false, "", Long.MAX_VALUE, first.timing.millis(), Set.of());
     Claimant stale =
         new Claimant(
             Party.of(0xc1, 3, "n1"), SERVING, Claimant.Intent.CLAIM, Claimant.Place.UNKNOWN, late);

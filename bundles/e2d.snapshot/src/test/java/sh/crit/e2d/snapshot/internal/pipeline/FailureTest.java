@@ -26,7 +26,8 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 
 class FailureTest {
   private static final BackupFormat SEALED =
-      new BackupFormat(BackupFormat.Family.OWN, true, new CompressionSettings(Compression.GZIP, 0));
+      BackupFormat.unpadded(
+          BackupFormat.Family.OWN, true, new CompressionSettings(Compression.GZIP, 0));
   private static final String SOURCE = "the snapshot for " + SampleSnapshots.NAME + " ";
 
   private final byte[] database = SampleSnapshots.database(100);
@@ -107,7 +108,7 @@ class FailureTest {
   void inTheGoProgramsFormatAWrongKeyIsReportedAtOnce() throws Exception {
     byte[] sealed =
         SampleSnapshots.backup(
-            new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
+            BackupFormat.unpadded(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
             SampleSnapshots.withHash(database));
     // The first byte of the initialization vector: with it, everything decrypts to other data.
     sealed[SealFormat.E2D.magic().length + 3] ^= 1;

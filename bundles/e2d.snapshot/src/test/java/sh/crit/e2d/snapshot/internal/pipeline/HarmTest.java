@@ -75,7 +75,8 @@ class HarmTest {
   /** The catalog's data proves a plain database too. */
   @Test
   void theSidecarProvesABareDatabase() throws Exception {
-    BackupFormat bare = new BackupFormat(BackupFormat.Family.E2D, false, CompressionSettings.NONE);
+    BackupFormat bare =
+        BackupFormat.unpadded(BackupFormat.Family.E2D, false, CompressionSettings.NONE);
     byte[] stored = SampleSnapshots.backup(bare, SampleSnapshots.withHash(database));
     Report report =
         new Restore(SampleSnapshots.CIPHER)

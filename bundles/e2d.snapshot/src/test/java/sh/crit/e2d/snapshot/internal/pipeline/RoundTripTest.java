@@ -106,7 +106,7 @@ class RoundTripTest {
   void encryptedBackupsAreStoredInGzip() throws Exception {
     byte[] snapshot = SampleSnapshots.withHash(database);
     BackupFormat form =
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.OWN, true, new CompressionSettings(Compression.ZSTD, 3));
 
     byte[] stored = SampleSnapshots.backup(form, snapshot);
@@ -139,7 +139,7 @@ class RoundTripTest {
 
     assertThrows(
         IllegalArgumentException.class,
-        () -> new BackupFormat(BackupFormat.Family.E2D, false, zstd));
+        () -> BackupFormat.unpadded(BackupFormat.Family.E2D, false, zstd));
   }
 
   @Test

@@ -79,15 +79,15 @@ public final class SampleSnapshots {
   /** All formats that can be written. */
   public static List<BackupFormat> forms() {
     return List.of(
-        new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
-        new BackupFormat(BackupFormat.Family.OWN, false, GZIP),
-        new BackupFormat(BackupFormat.Family.OWN, false, ZSTD),
-        new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
-        new BackupFormat(BackupFormat.Family.OWN, true, GZIP),
-        new BackupFormat(BackupFormat.Family.E2D, false, CompressionSettings.NONE),
-        new BackupFormat(BackupFormat.Family.E2D, false, GZIP),
-        new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
-        new BackupFormat(BackupFormat.Family.E2D, true, GZIP),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, GZIP),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, ZSTD),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, true, GZIP),
+        BackupFormat.unpadded(BackupFormat.Family.E2D, false, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.E2D, false, GZIP),
+        BackupFormat.unpadded(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.E2D, true, GZIP),
         new BackupFormat(BackupFormat.Family.OWN, true, GZIP, true),
         new BackupFormat(BackupFormat.Family.OWN, true, ZSTD, true));
   }

@@ -22,7 +22,7 @@ final class SmallHeap {
   public static void main(String[] arguments) throws Exception {
     long bytes = Long.parseLong(arguments[0]) << 20;
     BackupFormat form =
-        new BackupFormat(
+        BackupFormat.unpadded(
             BackupFormat.Family.OWN,
             Boolean.parseBoolean(arguments[1]),
             new CompressionSettings(

@@ -24,6 +24,7 @@ import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
@@ -32,6 +33,8 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -112,7 +115,7 @@ final class SingleNode implements Timing, AutoCloseable {
     return new BackupSettings(
         store.resolve("etcd.snapshot").toUri().toString(),
         YEAR,
-        new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
         SampleSnapshots.KEY,
         files,
         etcd.clientUrl,
@@ -123,7 +126,9 @@ final class SingleNode implements Timing, AutoCloseable {
         Duration.ZERO,
         false,
         files.database(),
-        Optional.empty());
+        Optional.empty(),
+        FileSettings.OFF,
+        InheritedEncryption.DECIDED);
   }
 
   private static EtcdConfig config(Path dataDir, EtcdBinaries binaries) {
@@ -174,7 +179,8 @@ final class SingleNode implements Timing, AutoCloseable {
     List<Ballot.Founder> founders = List.of(new Ballot.Founder(etcd.name, etcd.peerUrl));
     long now = instant().toEpochMilli();
     Ballot ballot =
-        restorer.withTerms(new Ballot(1, "t-" + now, founders, backup, ordered ? 1 : 0, now));
+        restorer.withTerms(
+            new Ballot(1, "t-" + now, founders, backup, ordered ? 1 : 0, now, RestoreTerms.NONE));
     restorer.prepare(ballot, etcd.name);
     restorer.adopt(ballot);
     return ballot;

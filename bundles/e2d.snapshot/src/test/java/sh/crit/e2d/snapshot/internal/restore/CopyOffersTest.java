@@ -97,7 +97,7 @@ class CopyOffersTest {
   @Test
   void aCopyThatEncryptsTakesAPlainBackupOnlyOnAnOrder() throws Exception {
     String id = original.backup(original.node(), 100).id();
-    copy.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    copy.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     Backups backups = copy.node().backups();
 
     assertThrows(E2dException.class, backups::newest);

@@ -41,7 +41,7 @@ class EarlyRefusalTest {
   void aCopyWithAnotherKeyOrNone(BackupFormat.Family family) throws Exception {
     Bench bench = new Bench(dir);
     bench.etcd.pages = PAGES;
-    bench.form = new BackupFormat(family, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(family, true, CompressionSettings.NONE);
     BackupView made = bench.backup(bench.node(), 7);
     Bench away = new Bench(dir.resolve("away"), bench.timing);
 
@@ -83,7 +83,7 @@ class EarlyRefusalTest {
   void aRestoreThatThisNodeCannotJoin() throws Exception {
     Bench bench = new Bench(dir);
     bench.etcd.pages = PAGES;
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     String id = bench.backup(bench.node(), 7).id();
     Path to = dir.resolve("unpacked");
     bench.faults.calls.clear();

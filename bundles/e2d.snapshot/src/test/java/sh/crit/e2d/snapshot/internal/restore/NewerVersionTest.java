@@ -34,7 +34,7 @@ class NewerVersionTest {
   @BeforeEach
   void makeTwoBackups() throws Exception {
     bench = new Bench(dir);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupNode node = bench.node();
     first = bench.backup(node, 7);
     second = bench.backup(node, 8);

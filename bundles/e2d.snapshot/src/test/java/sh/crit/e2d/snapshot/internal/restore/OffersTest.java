@@ -20,6 +20,8 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -52,7 +54,8 @@ class OffersTest {
 
     Backups.Offer offer = bench.node().offers().newest().orElseThrow();
 
-    assertEquals(new Backups.Offer(made.id(), 7, bench.timing.instant(), true, 0xc1, 3, 47), offer);
+    assertEquals(
+        new Backups.Offer(made.id(), 7, bench.timing.instant(), true, 0xc1, 3, 47, 0), offer);
   }
 
   @Test
@@ -96,7 +99,7 @@ class OffersTest {
     return new sh.crit.e2d.snapshot.internal.config.BackupSettings(
         url,
         Duration.ofMinutes(5),
-        new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
         Optional.empty(),
         new sh.crit.e2d.internal.files.NodeFiles(dir),
         FakeEtcd.ENDPOINT,
@@ -107,7 +110,9 @@ class OffersTest {
         Duration.ZERO,
         false,
         new sh.crit.e2d.internal.files.NodeFiles(dir).database(),
-        Optional.empty());
+        Optional.empty(),
+        FileSettings.OFF,
+        InheritedEncryption.DECIDED);
   }
 
   @Test
@@ -130,7 +135,7 @@ class OffersTest {
     Files.write(
         bench.newest(),
         SampleSnapshots.backup(
-            new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
+            BackupFormat.unpadded(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
             SampleSnapshots.withHash(database)));
     BackupNode node = bench.node();
 
@@ -140,7 +145,8 @@ class OffersTest {
     assertTrue(offer.id().startsWith("newest-"), offer.id());
     assertEquals(0, offer.revision());
     assertFalse(offer.verified());
-    assertEquals(new Backups.Fetched(false, database.length), fetched, "of no known time");
+    assertEquals(
+        new Backups.Fetched(false, database.length, Optional.empty()), fetched, "of no known time");
     assertEquals(database.length, Files.size(to()));
   }
 
@@ -171,7 +177,7 @@ class OffersTest {
   void aPlainBackupWaitsForAnOrderWhereBackupsAreEncrypted() throws Exception {
     Bench bench = new Bench(dir);
     BackupView plain = bench.backup(bench.node(), 7);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupOffers offers = bench.node().offers();
     E2dException thrown = assertThrows(E2dException.class, offers::newest);
     assertTrue(thrown.getMessage().startsWith(plain.url() + ": is not encrypted"));
@@ -248,7 +254,7 @@ class OffersTest {
   void aWrongKeyLeadsToNoEarlierBackup() throws Exception {
     Bench bench = new Bench(dir);
     bench.backup(bench.node(), 7);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupView sealed = bench.backup(bench.node(), 8);
     bench.caKey = SampleSnapshots.OTHER_KEY;
     BackupNode node = bench.node();
@@ -266,7 +272,7 @@ class OffersTest {
   void aWrongKeyLeadsToNoEarlierBackupInTheGoProgramsFormat() throws Exception {
     Bench bench = new Bench(dir);
     bench.backup(bench.node(), 7);
-    bench.form = new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.E2D, true, CompressionSettings.NONE);
     BackupView sealed = bench.backup(bench.node(), 8);
     bench.caKey = Optional.of(SampleSnapshots.newRsaKey(dir.resolve("other.pem")));
     BackupNode node = bench.node();
@@ -296,7 +302,7 @@ class OffersTest {
     Files.write(
         bench.newest(),
         SampleSnapshots.backup(
-            new BackupFormat(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
+            BackupFormat.unpadded(BackupFormat.Family.E2D, true, CompressionSettings.NONE),
             SampleSnapshots.withHash(FakeEtcd.database(0xc1, 9, 32))));
     bench.caKey = Optional.of(SampleSnapshots.newRsaKey(dir.resolve("other.pem")));
     BackupNode node = bench.node();

@@ -26,7 +26,8 @@ import sh.crit.e2d.snapshot.internal.testing.FakeEtcd;
 /** What happens to an object at the published name. Backups are made in any case. */
 class PublishedTest {
   private static final BackupFormat GO =
-      new BackupFormat(BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 6));
+      BackupFormat.unpadded(
+          BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 6));
 
   @TempDir Path dir;
   private Bench bench;
@@ -168,7 +169,8 @@ class PublishedTest {
 
   @Test
   void anObjectWithAnotherKeyIsKeptWhenItIsReplacedByOrder() throws Exception {
-    BackupFormat sealed = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    BackupFormat sealed =
+        BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     byte[] foreign = SampleSnapshots.backup(sealed, bench.etcd.snapshotBytes());
     Files.write(bench.newest(), foreign);
     bench.caKey = SampleSnapshots.OTHER_KEY;

@@ -41,7 +41,8 @@ class QuickRestoreTest {
   @BeforeEach
   void backUp() throws E2dException {
     bench = new Bench(dir);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.GZIP_STORED);
+    bench.form =
+        BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.GZIP_STORED);
     made = bench.backup(bench.node(), 7);
     object = bench.history(made.id(), ".db.gz");
   }

@@ -82,7 +82,7 @@ class EveryFormTest {
     BackupNode node =
         RealBackupTest.node(
             parts,
-            new BackupFormat(BackupFormat.Family.OWN, encrypted, settings),
+            BackupFormat.unpadded(BackupFormat.Family.OWN, encrypted, settings),
             store.equals("file") ? new FileStorage() : s3(),
             folder(store) + name,
             dir.resolve("data-" + name));

@@ -62,7 +62,7 @@ class FaultTest {
 
   private Bench prepared(String name) throws E2dException {
     Bench bench = new Bench(dir.resolve(name));
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupNode node = bench.node();
     bench.backup(node, 7);
     bench.backup(node, 8);
@@ -203,7 +203,7 @@ class FaultTest {
   void aStoreThatAltersDataIsNoticed() throws Exception {
     Bench bench = prepared("lies");
     Map<String, String> before = bench.files();
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
     bench.faults.lies = ".db";
     BackupNode node = bench.node();
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
@@ -17,7 +18,9 @@ class LargeMemberTest {
       new FakeEtcd() {
         @Override
         public MemberStatus status(String endpoint, Duration deadline) {
-          return new MemberStatus(clusterId, 1, 1, term, 40, revision, bytes, false, version);
+          return new MemberStatus(
+              clusterId, 1, 1, term, 40, revision, bytes, false, version, List.of(), "", "", bytes,
+              0, 40);
         }
       };
 

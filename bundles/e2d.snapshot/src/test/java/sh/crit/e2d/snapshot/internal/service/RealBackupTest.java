@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
@@ -23,6 +24,8 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.FileSettings;
+import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -66,7 +69,9 @@ class RealBackupTest {
             Duration.ZERO,
             false,
             new NodeFiles(dataDir).database(),
-            Optional.empty()),
+            Optional.empty(),
+            FileSettings.OFF,
+            InheritedEncryption.DECIDED),
         new NodeParts(
             stores,
             parts,
@@ -96,10 +101,10 @@ class RealBackupTest {
       etcd.ctl("compact", "9");
       for (BackupFormat form :
           List.of(
-              new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
-              new BackupFormat(
+              BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
+              BackupFormat.unpadded(
                   BackupFormat.Family.OWN, false, new CompressionSettings(Compression.ZSTD, 1)),
-              new BackupFormat(
+              BackupFormat.unpadded(
                   BackupFormat.Family.E2D, true, new CompressionSettings(Compression.GZIP, 1)))) {
         String name = "store-" + form.family() + form.encrypted();
         BackupNode node = node(parts, form, name);
@@ -128,7 +133,7 @@ class RealBackupTest {
       node =
           node(
               parts,
-              new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
+              BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
               "store");
       BackupView made = node.service().make(false, line -> {});
       assertEquals(Optional.of(made.id()), node.offers().newest().map(offer -> offer.id()));
@@ -147,7 +152,7 @@ class RealBackupTest {
       BackupNode node =
           node(
               new RealParts(etcd, dir),
-              new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
+              BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
               "store");
       etcd.ctl("put", "greeting", "hello");
       String first = node.service().make(false, line -> {}).id();
@@ -179,7 +184,12 @@ class RealBackupTest {
                 "m1",
                 List.of(new Ballot.Founder("m1", "http://127.0.0.1:1")),
                 name,
-                0));
+                0,
+                Duration.ZERO,
+                0,
+                KnownLeases.NONE,
+                0,
+                Optional.empty()));
         assertTrue(Files.exists(dir.resolve(name + "-data/member/snap/db")));
       }
     }

@@ -27,7 +27,7 @@ class ReplacedBackupTest {
   void plainContentIsNotRestoredWithoutAnOrder() throws Exception {
     Bench bench = new Bench(dir);
     BackupView plain = bench.backup(bench.node(), 7);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     BackupNode node = bench.node();
     Path to = dir.resolve("to");
 
@@ -47,7 +47,7 @@ class ReplacedBackupTest {
   void unpackingNamesPlainContentAndHidesNoOtherProblem() throws Exception {
     Bench bench = new Bench(dir);
     bench.backup(bench.node(), 7);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
 
     BackupView unpacked = bench.node().service().unpack("", null, dir.resolve("to"), line -> {});
 
@@ -60,7 +60,7 @@ class ReplacedBackupTest {
   @Test
   void neitherIsPlainContentAtThePublishedName() throws Exception {
     Bench bench = new Bench(dir);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     Files.write(bench.newest(), FakeEtcd.database(0xc1, 10, 8));
     Path to = dir.resolve("to");
 

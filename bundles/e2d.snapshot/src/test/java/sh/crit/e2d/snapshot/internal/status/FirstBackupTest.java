@@ -35,7 +35,8 @@ class FirstBackupTest {
     BackupStatus status =
         new BackupStatus("file:///b", Duration.ofHours(1), false, InstantSource.fixed(now));
     String made = Instant.EPOCH.toString();
-    BackupView first = new BackupView("1", "", made, 1, 1, 1, "", "", "", "", "", "", "", "", "");
+    BackupView first =
+        new BackupView("1", "", made, 1, 1, 1, "", "", "", "", "", "", "", "", "", "", false);
     status.looked(first, Optional.empty(), List.of());
     status.tried(BackupStatus.Topic.BACKUP, "no space");
 

@@ -131,7 +131,7 @@ class EmptiedStoreTest {
   @Test
   void aBackupThatThisNodeMustNotUseIsMissedLater() throws Exception {
     Bench bench = new Bench(dir);
-    bench.form = new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+    bench.form = BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
     Files.write(bench.newest(), bench.etcd.snapshotBytes());
     E2dException plain = assertThrows(E2dException.class, () -> bench.node().offers().newest());
     assertEquals(ErrorCode.BAD_CONFIGURATION, plain.code());

@@ -49,7 +49,7 @@ public final class Bench {
   public final Path folder;
   public final Path scratch;
   public BackupFormat form =
-      new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+      BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
   public Optional<Path> caKey = SampleSnapshots.KEY;
   public RetentionPolicy retention = DEFAULT_RETENTION;
   public Duration interval = Duration.ofMinutes(5);

@@ -158,7 +158,21 @@ public class FakeEtcd implements EtcdContentStub, EtcdClusterStub {
       throw failure("status");
     }
     return new MemberStatus(
-        clusterId, memberId, leaderId, term, 40 + revision, revision, dbSize, false, version);
+        clusterId,
+        memberId,
+        leaderId,
+        term,
+        40 + revision,
+        revision,
+        dbSize,
+        false,
+        version,
+        List.of(),
+        "",
+        "",
+        dbSize,
+        0,
+        40 + revision);
   }
 
   @Override

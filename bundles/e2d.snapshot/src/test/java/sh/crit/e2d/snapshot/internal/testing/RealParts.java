@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdClusterStub;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdContentStub;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
@@ -56,7 +57,13 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
         header.get("revision").getAsLong(),
         status.get("dbSize").getAsLong(),
         false,
-        status.get("version").getAsString());
+        status.get("version").getAsString(),
+        List.of(),
+        "",
+        "",
+        status.get("dbSize").getAsLong(),
+        0,
+        status.get("raftIndex").getAsLong());
   }
 
   @Override
@@ -75,7 +82,20 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
 
   @Override
   public Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException {
-    restore(new Order(database, hashed, workDir, "default", ALONE, "scratch", 0));
+    restore(
+        new Order(
+            database,
+            hashed,
+            workDir,
+            "default",
+            ALONE,
+            "scratch",
+            0,
+            Duration.ZERO,
+            0,
+            KnownLeases.NONE,
+            0,
+            Optional.empty()));
     try {
       scratch = new CtlEtcd(workDir, dir, false);
     } catch (IOException e) {

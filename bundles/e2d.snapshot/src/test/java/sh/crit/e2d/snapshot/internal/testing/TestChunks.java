@@ -15,7 +15,7 @@ public final class TestChunks {
     return new ChunkStore(
         cipher,
         caKey,
-        new BackupFormat(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
+        BackupFormat.unpadded(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
         Path.of(System.getProperty("java.io.tmpdir")));
   }
 }

@@ -56,7 +56,7 @@ public record FollowOrder(StandbyParts parts) {
     List<String> effects = effects(source, since, position);
     long bytes = parts.store().replication().backups(source).bytes(FollowedBackups.plain(backup));
     OversizedBackup.warning(bytes, node.status().dbQuota()).ifPresent(effects::add);
-    return new PreparedOrder(
+    return PreparedOrder.of(
         HexId.format(state.clusterId()) + " " + source + " " + superseded,
         effects,
         () -> {

@@ -15,10 +15,9 @@ public record StandbyParts(
     StandbyStore store,
     StandbyMemory memory,
     Sightings sightings) {
-
-  public StandbyParts(
+  public static StandbyParts of(
       StandbyNode node, EtcdStandby etcd, StandbyStore store, StandbyMemory memory) {
-    this(node, etcd, store, memory, new Sightings(node));
+    return new StandbyParts(node, etcd, store, memory, new Sightings(node));
   }
 
   /** With another limit for calls of stores. */

@@ -64,7 +64,7 @@ public final class TakeBackOrder {
         FollowOrder.since(record, before)
             .orElse(before.map(r -> r.takeover().ownRevision()).orElse(1L));
     ClusterRole role = ClusterRole.first(state, source, null, 0, theirs.serial(), record.id());
-    return new PreparedOrder(
+    return PreparedOrder.of(
         role.cluster() + " " + record.id() + " " + record.stage() + " " + doubts.size(),
         effects(record, known.isStopped()),
         () -> run(own, role, shared));

@@ -59,7 +59,7 @@ public final class TakeoverOrder {
         plan.isPlanned() && plan.outdatedUsers()
             ? new SwitchoverWithNewUsers(parts, lag, role)
             : new TakeoverRun(parts, lag, plan);
-    return new PreparedOrder(plan.basis(), effects, run);
+    return PreparedOrder.of(plan.basis(), effects, run);
   }
 
   TakeoverPlan plan() throws E2dException {

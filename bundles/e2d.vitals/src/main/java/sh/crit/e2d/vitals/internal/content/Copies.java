@@ -19,7 +19,7 @@ final class Copies implements AutoCloseable {
   static final String TOPIC = "content.copied";
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Questions.Reply NO =
-      new Questions.Reply(Questions.Outcome.ANSWERED, String.valueOf(false));
+      Questions.Reply.of(Questions.Outcome.ANSWERED, String.valueOf(false));
 
   private final Questions questions;
   private final DatabaseOrigin origin;

@@ -79,7 +79,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
         other
             .info()
             .map(info -> questions.ask(info, TOPIC, "", TIMEOUT).join())
-            .orElse(new Questions.Reply(Questions.Outcome.SILENT, "has not been reachable"));
+            .orElse(Questions.Reply.of(Questions.Outcome.SILENT, "has not been reachable"));
     return switch (reply.outcome()) {
       case ANSWERED -> parse(other, reply.text());
       case SILENT -> missing(other, Result.FAILED, reply.text(), "run e2d doctor there");
@@ -120,8 +120,8 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
     long pid = etcdPid.getAsLong();
     LimitChecks limits =
         pid == 0
-            ? new LimitChecks(node, ProcessHandle.current().pid(), "e2d")
-            : new LimitChecks(node, pid, "etcd");
+            ? LimitChecks.of(node, ProcessHandle.current().pid(), "e2d")
+            : LimitChecks.of(node, pid, "etcd");
     List<CompletableFuture<List<Finding>>> parts = new ArrayList<>();
     parts.add(
         begin(() -> List.of(disk.run(node), limits.memory(settings.quotaBytes()), limits.files())));

@@ -163,7 +163,9 @@ final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
         Optional.empty(),
         0,
         Optional.empty(),
-        Optional.of(vitals));
+        Optional.of(vitals),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Override
@@ -186,10 +188,10 @@ final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
     try {
       return CompletableFuture.completedFuture(
           responder == null
-              ? new Reply(Outcome.UNKNOWN, "")
-              : new Reply(Outcome.ANSWERED, responder.answer(text)));
+              ? Reply.of(Outcome.UNKNOWN, "")
+              : Reply.of(Outcome.ANSWERED, responder.answer(text)));
     } catch (E2dException e) {
-      return CompletableFuture.completedFuture(new Reply(Outcome.REFUSED, e.getMessage()));
+      return CompletableFuture.completedFuture(Reply.of(Outcome.REFUSED, e.getMessage()));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
@@ -50,6 +51,14 @@ final class ScriptedGossip implements GossipStub, QuestionsStub {
         status != NodeStatus.WAITING,
         data,
         FoundingRecord.NONE,
+        Optional.empty(),
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -98,10 +107,10 @@ final class ScriptedGossip implements GossipStub, QuestionsStub {
     try {
       return CompletableFuture.completedFuture(
           responder == null
-              ? new Reply(Outcome.UNKNOWN, "does not support this request")
-              : new Reply(Outcome.ANSWERED, responder.answer(text)));
+              ? Reply.of(Outcome.UNKNOWN, "does not support this request")
+              : Reply.of(Outcome.ANSWERED, responder.answer(text)));
     } catch (E2dException e) {
-      return CompletableFuture.completedFuture(new Reply(Outcome.REFUSED, e.getMessage()));
+      return CompletableFuture.completedFuture(Reply.of(Outcome.REFUSED, e.getMessage()));
     }
   }
 

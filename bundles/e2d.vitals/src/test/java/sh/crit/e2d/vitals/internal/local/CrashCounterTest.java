@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.cluster.Vitals.Crashes;
 import sh.crit.e2d.internal.cluster.Vitals.Progress;
 
 class CrashCounterTest {
-  private static final Progress SERVING = new Progress(1, 0, 0, true, true, 0, 0);
+  private static final Progress SERVING = new Progress(1, 0, 0, true, true, 0, 0, 0);
 
   private final CrashCounter counter = new CrashCounter();
   private EtcdProcessState state;

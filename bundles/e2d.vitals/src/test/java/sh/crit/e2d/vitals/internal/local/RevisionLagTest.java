@@ -18,7 +18,8 @@ class RevisionLagTest {
   private long behind(long second, long revision, DataDescriptor... others) {
     return lag.next(
             second * 1000,
-            new MemberStatus(1, 1, 2, 5, revision, revision, 0, false, ""),
+            new MemberStatus(
+                1, 1, 2, 5, revision, revision, 0, false, "", List.of(), "", "", 0, 0, revision),
             List.of(others))
         .millis();
   }

@@ -35,7 +35,7 @@ class BackupMonitorTest {
   void backUp() {
     write(10);
     store.stored = List.of(FakeStore.backup("b" + now, now, 10, "", ""));
-    store.state = new Snapshots.State("file:///b", store.stored.get(0), "", "", "", "", "");
+    store.state = new Snapshots.State("file:///b", store.stored.get(0), "", "", "", "", "", 0, "");
   }
 
   private void write(long revision) {
@@ -134,7 +134,7 @@ class BackupMonitorTest {
   void waitingForTheFirstBackupIsNoFailure() {
     store.state =
         new Snapshots.State(
-            "", null, "changes: " + BackupState.FIRST_BACKUP_AWAITED, "", "", "", "");
+            "", null, "changes: " + BackupState.FIRST_BACKUP_AWAITED, "", "", "", "", 0, "");
 
     assertEquals("", watch.summarize(store, cluster.state(), false, true).failure());
   }
@@ -155,7 +155,8 @@ class BackupMonitorTest {
     write(11);
     for (int i = 0; i < 10; i++) {
       assertEquals("", after(5, true));
-      store.state = new Snapshots.State("", store.stored.get(0), "", "", "", "", now.toString());
+      store.state =
+          new Snapshots.State("", store.stored.get(0), "", "", "", "", now.toString(), 0, "");
     }
     assertEquals("", after(15, true));
     assertTrue(after(1, true).endsWith("not been verified since 2026-01-01T20:50:00Z"));

@@ -172,7 +172,7 @@ class MonitorTest implements GossipStub, QuestionsStub {
       NodeInfo peer, String topic, String text, Duration timeout) {
     try {
       return CompletableFuture.completedFuture(
-          new Questions.Reply(Outcome.ANSWERED, responders.get(0).answer(text)));
+          Questions.Reply.of(Outcome.ANSWERED, responders.get(0).answer(text)));
     } catch (E2dException e) {
       throw new AssertionError(e);
     }

@@ -68,7 +68,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
 
   @Test
   void aNodeIsSilentSoonAfterAnUnansweredQuestionAndUntilItSpeaks() {
-    instead = Optional.of(new Questions.Reply(Outcome.SILENT, ""));
+    instead = Optional.of(Questions.Reply.of(Outcome.SILENT, ""));
     assertTrue(poll(true).heard());
 
     nanos += Duration.ofSeconds(1).toNanos();
@@ -81,7 +81,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
 
   @Test
   void oldAndBrokenNodesHaveNoReport() {
-    instead = Optional.of(new Questions.Reply(Outcome.UNKNOWN, ""));
+    instead = Optional.of(Questions.Reply.of(Outcome.UNKNOWN, ""));
     poll(true);
     for (String text :
         List.of(
@@ -92,7 +92,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
             "{\"report\":7}",
             "{\"report\":{\"alerts\":[{}]},\"cursor\":{}}",
             "{\"report\":{\"latency\":{\"fsync\":NaN},\"certificates\":[null]},\"cursor\":{},\"events\":[null]}")) {
-      instead = Optional.of(new Questions.Reply(Outcome.ANSWERED, text));
+      instead = Optional.of(Questions.Reply.of(Outcome.ANSWERED, text));
       poll(true);
       assertEquals(NodeReport.NONE, poll(false).report(), text);
     }
@@ -107,7 +107,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
       String answer = responder.answer(text);
       assertTrue(answer.getBytes(UTF_8).length <= MAX_BYTES);
       return CompletableFuture.completedFuture(
-          instead.orElse(new Questions.Reply(Outcome.ANSWERED, answer)));
+          instead.orElse(Questions.Reply.of(Outcome.ANSWERED, answer)));
     } catch (E2dException e) {
       throw new AssertionError(e);
     }

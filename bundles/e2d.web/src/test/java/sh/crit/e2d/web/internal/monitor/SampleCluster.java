@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.MachineInfo;
@@ -14,6 +15,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.FakeSources;
 
@@ -47,7 +49,8 @@ final class SampleCluster {
     etcds.put(
         id,
         new MemberStatus(
-            1, id, leader, term, 20, revision, 90, false, "3.5.30", List.of(), "", "", inUse, 100));
+            1, id, leader, term, 20, revision, 90, false, "3.5.30", List.of(), "", "", inUse, 100,
+            20));
   }
 
   void peer(int id, boolean heard, NodeStatus status, boolean etcdRuns, NodeReport report) {
@@ -69,6 +72,14 @@ final class SampleCluster {
         etcdRuns,
         null,
         null,
+        Optional.empty(),
+        List.of(),
+        Optional.of(Stance.ACTIVE),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -96,7 +107,8 @@ final class SampleCluster {
             0,
             was.backup(),
             was.vitals(),
-            Optional.of(new MachineInfo("", zone, tenure, List.of())));
+            Optional.of(new MachineInfo("", zone, tenure, List.of(), false)),
+            Optional.empty());
     peers.put(id, new PeerReports.Peer(info, heard, NodeReport.NONE));
   }
 
@@ -134,7 +146,16 @@ final class SampleCluster {
             List.of(),
             List.of("n2"),
             Stream.concat(alarms.stream(), warnings.stream()).toList(),
-            alarms);
+            alarms,
+            Optional.empty(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            WarningCode.OTHER.all(List.of("n2")),
+            WarningCode.OTHER.all(Stream.concat(alarms.stream(), warnings.stream()).toList()),
+            Optional.empty().isPresent()
+                ? NodeStatusView.BackupHealth.OK
+                : NodeStatusView.BackupHealth.PENDING);
     return ClusterState.of(
         new Sampler.Sample(status.with(standby), listed).with(ailments),
         own,

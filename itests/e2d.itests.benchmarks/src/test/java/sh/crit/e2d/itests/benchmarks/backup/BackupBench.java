@@ -34,6 +34,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
@@ -96,14 +97,16 @@ final class BackupBench {
   /** Creates the services like the appliance does. */
   static BackupFormat form(String name) {
     return switch (name) {
-      case "plain" -> new BackupFormat(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
+      case "plain" ->
+          BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
       case "gzip" ->
-          new BackupFormat(
+          BackupFormat.unpadded(
               BackupFormat.Family.OWN, false, new CompressionSettings(Compression.GZIP, 1));
       case "zstd" ->
-          new BackupFormat(
+          BackupFormat.unpadded(
               BackupFormat.Family.OWN, false, new CompressionSettings(Compression.ZSTD, 1));
-      case "encrypted" -> new BackupFormat(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
+      case "encrypted" ->
+          BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE);
       default -> throw new IllegalArgumentException(name);
     };
   }
@@ -185,7 +188,20 @@ final class BackupBench {
     List<Ballot.Founder> alone = List.of(new Ballot.Founder("default", "http://localhost:2380"));
     try (EtcdRestorer restorer =
         new EtcdRestorer(properties(BundleContext.class), properties(EtcdConfig.class))) {
-      restorer.restore(new EtcdRestore.Order(database, false, data, "default", alone, "bench", 0));
+      restorer.restore(
+          new EtcdRestore.Order(
+              database,
+              false,
+              data,
+              "default",
+              alone,
+              "bench",
+              0,
+              Duration.ZERO,
+              0,
+              KnownLeases.NONE,
+              0,
+              Optional.empty()));
     }
   }
 

@@ -50,7 +50,7 @@ class BackupTextTest {
   @Test
   void namesTheNodeThatMadeABackup() {
     BackupView other =
-        new BackupView("other", "", "", 7, 0, 0, "", "", "", "", "c2", "", "", "", "", "n2");
+        new BackupView("other", "", "", 7, 0, 0, "", "", "", "", "c2", "", "", "", "", "n2", false);
     String list = BackupText.all(List.of(SEALED, other), TextLayout.PLAIN);
 
     assertEquals(
@@ -196,7 +196,9 @@ class BackupTextTest {
             "v\u001b",
             "t\u001b",
             "d\u001b",
-            "p\u001b");
+            "p\u001b",
+            "",
+            false);
     assertFalse(BackupText.one(evil, TextLayout.PLAIN).contains("\u001b"));
     assertFalse(BackupText.all(List.of(evil), TextLayout.PLAIN).contains("\u001b"));
     assertFalse(

@@ -21,6 +21,7 @@ import sh.crit.e2d.core.internal.command.PlanCommand;
 import sh.crit.e2d.core.internal.command.StatusText;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
@@ -161,7 +162,9 @@ class TextTest {
             MemberView.Status.HEALTHY,
             1,
             1,
-            Optional.empty());
+            Optional.empty(),
+            "",
+            "");
     String text = MembersCommand.text(List.of(evil), TextLayout.PLAIN);
     assertTrue(text.contains("a?[2J b"), text);
   }
@@ -344,7 +347,8 @@ class TextTest {
         MembersCommand.text(
             List.of(SampleViews.SLOW.appliedTo(SampleViews.LEADER)), TextLayout.PLAIN);
     assertTrue(members.matches("(?s).* sick +4711 .*\n\nthe disk of alpha is slow"), members);
-    HealthChecksView health = new HealthChecksView(true, List.of(), SampleViews.SLOW.summary());
+    HealthChecksView health =
+        new HealthChecksView(true, List.of(), SampleViews.SLOW.summary(), Assessment.NONE);
     assertEquals(
         "impaired: the disk of alpha is slow", HealthCommand.text(health, TextLayout.PLAIN));
     assertEquals(

@@ -29,7 +29,8 @@ class UsageTextTest {
             List.of(nodes),
             List.of(new LargeKey("a", 10)),
             List.of(new BusyKey("b", 1.5, 512)),
-            1);
+            1,
+            List.of());
 
     assertEquals(
         """

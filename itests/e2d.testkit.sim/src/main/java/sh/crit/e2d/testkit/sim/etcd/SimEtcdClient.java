@@ -109,7 +109,13 @@ public final class SimEtcdClient implements EtcdClusterStub {
         d.commit + d.revisionJump,
         0,
         learns(s),
-        "3.5.30");
+        "3.5.30",
+        List.of(),
+        "",
+        "",
+        0,
+        0,
+        d.lastIndex());
   }
 
   @Override

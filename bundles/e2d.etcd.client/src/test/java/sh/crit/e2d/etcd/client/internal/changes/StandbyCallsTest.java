@@ -168,9 +168,9 @@ class StandbyCallsTest {
     long held = KnownLeases.share(Sha256.begin(), Bytes.of("held").toArray());
     List<KnownLeases.Lease> last =
         List.of(
-            new KnownLeases.Lease(7, 600, KnownLeases.Fate.ALIVE, 0),
-            new KnownLeases.Lease(8, 600, KnownLeases.Fate.ALIVE, held),
-            new KnownLeases.Lease(9, 600, KnownLeases.Fate.ALIVE, 11));
+            new KnownLeases.Lease(7, 600, KnownLeases.Fate.ALIVE, 0, KnownLeases.ANY_KEYS),
+            new KnownLeases.Lease(8, 600, KnownLeases.Fate.ALIVE, held, KnownLeases.ANY_KEYS),
+            new KnownLeases.Lease(9, 600, KnownLeases.Fate.ALIVE, 11, KnownLeases.ANY_KEYS));
     long reached = state().position().revision();
 
     standby.releaseLocks(url, state(), new LastSessions(reached, last));

@@ -31,7 +31,7 @@ public record PendingRecovery(LastSessions sessions, Optional<Bytes> login) {
         String.join(
             "\n",
             Long.toString(sessions.revision()),
-            hex.formatHex(new KnownLeases(sessions.leases(), false).toBytes()),
+            hex.formatHex(new KnownLeases(sessions.leases(), false, false).toBytes()),
             login.map(user -> hex.formatHex(user.toArray())).orElse(""),
             ""));
   }
