@@ -3,6 +3,7 @@ package sh.crit.e2d.plugins.internal.check;
 import java.security.CodeSigner;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.jar.Attributes;
 
 /**
@@ -11,8 +12,13 @@ import java.util.jar.Attributes;
  * @param headers the main part of its manifest
  * @param signers the signers of each entry that can be signed; an empty list for unsigned entries
  * @param newestClass the highest version of a class file's format, 0 without classes
+ * @param missingApi the parts of e2d's API that its classes use and this e2d does not have
  */
-record JarContent(Attributes headers, Map<String, List<CodeSigner>> signers, int newestClass) {
+record JarContent(
+    Attributes headers,
+    Map<String, List<CodeSigner>> signers,
+    int newestClass,
+    Set<String> missingApi) {
   String header(String name) {
     return headers.getValue(name);
   }

@@ -30,6 +30,10 @@ import java.util.zip.ZipException;
 final class JarReader {
   private static final byte[] BEGINNING = {'P', 'K', 3, 4};
   private static final int CLASS_HEADER = 8;
+
+  /** The references of a larger class are not checked, because it has to fit into the heap. */
+  private static final int MAX_CLASS_BYTES = 1 << 20;
+
   private static final long MAX_MANIFEST_BYTES = 1L << 20;
   private static final int MAX_ENTRIES = 50_000;
   private static final long MAX_INDEX_BYTES = 8L << 20;
@@ -46,6 +50,7 @@ final class JarReader {
 
   private final Path file;
   private final Map<String, List<CodeSigner>> signers = new TreeMap<>();
+  private final ApiReferences references = new ApiReferences();
   private int newestClass;
 
   JarReader(Path file) {
@@ -85,7 +90,8 @@ final class JarReader {
           read(jar, entry);
         }
       }
-      return new JarContent(manifest.getMainAttributes(), signers, newestClass);
+      return new JarContent(
+          manifest.getMainAttributes(), signers, newestClass, references.missing());
     } catch (IOException | SecurityException | IllegalArgumentException e) {
       throw new Broken(false, "is damaged: " + e.getMessage() + "; copy it again", e);
     }
@@ -164,7 +170,9 @@ final class JarReader {
     CRC32 sum = new CRC32();
     try (InputStream in = new CheckedInputStream(jar.getInputStream(entry), sum)) {
       if (name.endsWith(".class") && !name.startsWith("META-INF/")) {
-        noteVersion(in.readNBytes(CLASS_HEADER));
+        byte[] content = in.readNBytes(MAX_CLASS_BYTES);
+        noteVersion(content);
+        references.add(content);
       }
       // Reading computes the checksum and verifies the signatures.
       in.transferTo(OutputStream.nullOutputStream());
@@ -182,7 +190,7 @@ final class JarReader {
   }
 
   private void noteVersion(byte[] header) {
-    if (header.length == CLASS_HEADER) {
+    if (header.length >= CLASS_HEADER) {
       newestClass = Math.max(newestClass, (header[6] & 0xff) << 8 | (header[7] & 0xff));
     }
   }

@@ -67,7 +67,21 @@ public record PluginPlatform(
 
   /** Why a jar cannot run here. Packages that other bundles may provide are not checked. */
   Optional<String> objection(JarContent jar) {
-    return imports(jar).or(() -> exports(jar)).or(() -> environment(jar)).or(() -> classes(jar));
+    return imports(jar)
+        .or(() -> exports(jar))
+        .or(() -> environment(jar))
+        .or(() -> classes(jar))
+        .or(() -> missingApi(jar));
+  }
+
+  private static Optional<String> missingApi(JarContent jar) {
+    return jar.missingApi().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "needs "
+                + String.join(", ", jar.missingApi())
+                + ", which this e2d does not have"
+                + UPDATE);
   }
 
   /** Other bundles would use the plugin's classes instead of the appliance's own. */

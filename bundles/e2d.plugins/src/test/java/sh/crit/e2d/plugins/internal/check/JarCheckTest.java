@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -233,6 +236,35 @@ class JarCheckTest {
     jar().header("Import-Package", imports).write(file);
 
     assertEquals(reason, result() instanceof CheckResult.Refused refused ? refused.reason() : "");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Appliance, health, HealthView, ''",
+    "Appliance, space, HealthView, sh.crit.e2d.api.service.Appliance.space",
+    "Appliance, health, StatusView, sh.crit.e2d.api.service.Appliance.health",
+    "Snapshots, health, HealthView, sh.crit.e2d.api.service.Snapshots",
+    "Appliance, plan, PlanView, 'sh.crit.e2d.api.service.Appliance.plan, sh.crit.e2d.api.service.PlanView'"
+  })
+  void namesTheApiThatAClassUsesAndIsMissing(
+      String owner, String method, String result, String missing) throws IOException {
+    String api = "sh.crit.e2d.api.service";
+    byte[] caller =
+        ClassFile.of()
+            .build(
+                ClassDesc.of("Caller"),
+                type ->
+                    type.withVersion(ClassFile.JAVA_17_VERSION, 0)
+                        .constantPool()
+                        .interfaceMethodRefEntry(
+                            ClassDesc.of(api, owner),
+                            method,
+                            MethodTypeDesc.of(ClassDesc.of(api, result))));
+    jar().entry("Caller.class", caller).write(file);
+
+    assertEquals(
+        missing.isEmpty() ? "" : "needs " + missing + ", which this e2d does not have",
+        result() instanceof CheckResult.Refused refused ? refused.reason().split(";", 2)[0] : "");
   }
 
   /** Others would use the plugin's classes instead of the appliance's. */
