@@ -38,7 +38,7 @@ public final class E2dException extends Exception {
     return code;
   }
 
-  /** What failed. The log shows it beside the message of a failed step or order. */
+  /** What failed. The log shows it beside the message of a failed step or command. */
   public String operation() {
     return operation;
   }

@@ -16,7 +16,7 @@ public enum ErrorCode {
   ADDRESS_IN_USE(2),
   /** A file or directory cannot be read, written or locked. */
   STORAGE_UNUSABLE(2),
-  /** No appliance runs for this data directory. */
+  /** No e2d runs for this data directory. */
   NOT_RUNNING(3),
   /** The other side did not answer in time. It may have executed the request nevertheless. */
   UNREACHABLE(1),

@@ -5,8 +5,8 @@ import java.util.Objects;
 /**
  * A machine as its platform describes it.
  *
- * @param id names this machine for ever, and never another one; not empty
- * @param host the address by which discovery names it while it runs; empty if it has none
+ * @param id identifies this machine, and is never reused; not empty
+ * @param host the address that discovery lists for it while it runs; empty if it has none
  * @param zone its failure domain; empty if that is not known
  */
 public record CloudMachine(String id, String host, String zone, State state) {
@@ -24,14 +24,16 @@ public record CloudMachine(String id, String host, String zone, State state) {
     return new CloudMachine(id, "", "", State.GONE);
   }
 
-  /** Where a machine is in its life. */
+  /** The stages of a machine's lifecycle. */
   public enum State {
     /** It is being created or started. */
     STARTING,
     RUNNING,
     /** It may still run, and the platform has begun to terminate it. */
     TERMINATING,
-    /** It may run again with its disks. Every state that a provider does not know is this one. */
+    /**
+     * It may run again with its disks. Report this for any state that the provider does not know.
+     */
     STOPPED,
     /** The platform has proven that it does not run, and never will again. */
     GONE

@@ -66,7 +66,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return byHost != 0 ? byHost : Integer.compare(port, other.port);
   }
 
-  /** Written out, because the record's own methods take a sixth of the time until etcd starts. */
+  /** Compares host and port. The generated method would slow down the start of etcd. */
   @Override
   public boolean equals(Object other) {
     return other instanceof HostPort that && port == that.port && host.equals(that.host);

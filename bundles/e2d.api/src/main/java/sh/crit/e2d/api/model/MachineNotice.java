@@ -1,12 +1,12 @@
 package sh.crit.e2d.api.model;
 
-/** What a platform tells a machine about its own future. */
+/** What the platform has announced for this machine. */
 public enum MachineNotice {
-  /** Nothing is planned, or the platform does not tell. A reboot is no notice. */
+  /** Nothing is planned, or the platform does not announce it. A reboot does not count. */
   NONE,
-  /** It is not to serve, and may be stopped, as in a warm pool. */
+  /** The machine must not serve yet, and may be stopped, as in a warm pool. */
   RESERVE,
-  /** It will be terminated. The platform may wait for it, or shuts it down in order. */
+  /** It will be terminated. The platform may wait for it, or shut it down cleanly. */
   TERMINATION,
   /** It will be terminated or stopped within minutes, and the platform does not wait. */
   INTERRUPTION

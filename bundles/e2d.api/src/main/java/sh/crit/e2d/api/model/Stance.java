@@ -1,6 +1,6 @@
 package sh.crit.e2d.api.model;
 
-/** The state that the operator has set for a node; stored on disk. */
+/** The mode that the operator has set for a node. It is kept across restarts. */
 public enum Stance {
   /** The node works normally. */
   ACTIVE,

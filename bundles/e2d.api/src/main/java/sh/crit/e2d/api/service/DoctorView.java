@@ -30,10 +30,10 @@ public record DoctorView(boolean running, List<Finding> findings) {
     }
   }
 
-  /** How a check has ended. */
+  /** The outcome of a check. */
   public enum Result {
     PASSED,
-    /** A cluster works like this, but with little reserve. */
+    /** The cluster works, but has little margin. */
     WARNING,
     FAILED,
     /** The check could not be made, which says nothing about its subject. */

@@ -11,13 +11,13 @@ import sh.crit.e2d.api.model.Stance;
  * @param peerUrl its first peer URL
  * @param clientUrl its first client URL, empty until it has started
  * @param role its role in the cluster
- * @param status whether it answers and is well
+ * @param status whether it is reachable and healthy
  * @param revision etcd's revision there, 0 if it did not answer
  * @param dbSize the size of its database file in bytes, 0 if it did not answer
- * @param stance the state that the operator has set for its node; empty if the node has not sent it
+ * @param stance the mode that the operator has set for its node; empty if the node has not sent it
  *     recently or its version does not
- * @param ailment what is wrong with it, in one sentence; empty if nothing is known to be
- * @param zone that of its machine; empty if it is not known
+ * @param ailment its health problem, in one sentence; empty if none is known
+ * @param zone the zone of its machine; empty if it is not known
  */
 public record MemberView(
     String name,
@@ -31,17 +31,17 @@ public record MemberView(
     Optional<Stance> stance,
     String ailment,
     String zone) {
-  /** Earlier versions send no zone. */
+  /** Treats a zone of null as unknown. */
   public MemberView {
     zone = zone == null ? "" : zone;
   }
 
-  /** Whether its etcd has answered, which that of a sick member may or may not do. */
+  /** Whether the member's etcd has answered. An unhealthy member may still answer. */
   public boolean answers() {
     return status == Status.HEALTHY || (status == Status.SICK && revision > 0);
   }
 
-  /** The same in a zone. */
+  /** Returns a copy with this zone. */
   public MemberView inZone(String known) {
     return new MemberView(
         name, id, peerUrl, clientUrl, role, status, revision, dbSize, stance, ailment, known);
@@ -54,12 +54,12 @@ public record MemberView(
     LEARNER
   }
 
-  /** Whether a member answers and is well. */
+  /** Whether a member is reachable and healthy. */
   public enum Status {
     HEALTHY,
     UNREACHABLE,
     UNSTARTED,
-    /** It has an ailment that impairs it. */
+    /** The member has a health problem that affects its clients. */
     SICK,
     /** It serves clients only on its own machine, so a companion elsewhere cannot ask it. */
     UNKNOWN

@@ -1,4 +1,7 @@
-/** Services for commands and monitoring: status, members, plans, backups, health. */
+/**
+ * What a plugin can observe. Start at {@link sh.crit.e2d.api.service.Appliance}, the service that
+ * reports the node's status, its health and the cluster's members.
+ */
 @Export
 @Version("1.6.0")
 package sh.crit.e2d.api.service;

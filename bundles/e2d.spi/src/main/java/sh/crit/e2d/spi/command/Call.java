@@ -19,9 +19,10 @@ import sh.crit.e2d.api.error.ErrorCode;
  * @param flags the given flags by their long names, such as {@code --limit}, in the order of their
  *     declaration; the value is empty for a flag without one
  * @param progress takes lines that the user sees while the command works, and never blocks
- * @param download leads to a file that the command line writes with the rights of its user; empty
- *     in the shell
- * @param editor leads to the program of the user, which can change the configuration file
+ * @param download writes to a file through the command line, with the permissions of its user;
+ *     empty in the shell
+ * @param editor changes the configuration file through the command line; only for e2d's own
+ *     commands
  */
 public record Call(
     String name,
@@ -55,17 +56,17 @@ public record Call(
     /**
      * Returns when the file has the changes.
      *
-     * @throws E2dException if the program refuses them, or cannot write
+     * @throws E2dException if the command line refuses them, or cannot write
      */
     void apply(List<String> request) throws E2dException;
   }
 
-  /** The same call of a user whose program writes the configuration. */
+  /** Returns a copy with this editor. */
   public Call with(Editor program) {
     return new Call(name, arguments, flags, progress, download, program);
   }
 
-  /** A call whose progress nobody reads, of somebody who writes no files. */
+  /** Creates a call that discards progress and cannot write files, for example in a test. */
   public Call(String name, List<String> arguments, Map<String, String> flags) {
     this(name, arguments, flags, line -> {}, Optional.empty(), Editor.NONE);
   }

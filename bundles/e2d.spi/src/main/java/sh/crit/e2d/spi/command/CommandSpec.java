@@ -39,10 +39,10 @@ public @interface CommandSpec {
   String arguments() default "";
 
   /**
-   * Its flags with their help, such as {@code "--all: for all nodes"} or {@code "-n, --limit N: at
-   * most so many"}. A value named {@code N} must be a number from 1, and one named {@code a|b} one
-   * of those words. The command line makes a {@code FILE} or {@code DIR} absolute. Every command
-   * also has {@code --output}, {@code --config}, {@code --timeout} and {@code --help}.
+   * Its flags with their help, such as {@code "--all: for all nodes"} or {@code "-n, --limit N: the
+   * maximum number of rows"}. A value named {@code N} must be a number from 1, and one named {@code
+   * a|b} one of those words. The command line makes a {@code FILE} or {@code DIR} absolute. Every
+   * command also has {@code --output}, {@code --config}, {@code --timeout} and {@code --help}.
    */
   @Attribute
   String[] flags() default {};
@@ -59,11 +59,11 @@ public @interface CommandSpec {
   @Attribute
   String unavailable() default "";
 
-  /** Whether it is about a cluster that e2d runs, so that a companion refuses it. */
+  /** Whether the command needs a cluster that e2d runs. A companion then refuses it. */
   @Attribute
   boolean ownCluster() default false;
 
-  /** Whether the command line does not offer it. */
+  /** Whether only the shell offers the command. */
   @Attribute
   boolean shellOnly() default false;
 

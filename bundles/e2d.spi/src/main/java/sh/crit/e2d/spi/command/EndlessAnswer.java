@@ -4,7 +4,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An answer that goes on until the user presses Ctrl-C. Each part is printed when it comes, as text
- * or as one JSON value. The next part is asked for only when the user has got the last one.
+ * or as one JSON value. e2d requests the next part only after the user has received the previous
+ * one.
  */
 @ConsumerType
 @FunctionalInterface

@@ -42,7 +42,7 @@ public record TextLayout(int width, boolean colours, String caller, Optional<Ins
     return new TextLayout(width, colours, caller, Optional.of(time));
   }
 
-  /** A time of a view to the second, with its age. Text that is no time stays as it is. */
+  /** Formats an ISO 8601 time to the second, with its age. Other text is returned unchanged. */
   public String time(String text) {
     try {
       Instant time = Instant.parse(text);

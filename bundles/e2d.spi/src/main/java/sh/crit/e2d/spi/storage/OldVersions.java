@@ -20,7 +20,7 @@ public interface OldVersions {
    * One state of an object.
    *
    * @param name as in {@link Store}
-   * @param id tells it from the other versions with that name
+   * @param id distinguishes it from the other versions with that name
    * @param time when it was written or its upload began, by the store's clock
    * @param deletion whether it only marks that the object was deleted
    */
@@ -31,11 +31,11 @@ public interface OldVersions {
    *
    * @param age for how long a version of a backup is kept at least after it was replaced; empty for
    *     ever
-   * @param removesMarkers whether the mark of a deletion goes when no version is left behind it
+   * @param removesMarkers whether the store removes a delete marker once no older version is left
    */
   record Retention(Optional<Duration> age, boolean removesMarkers) {}
 
-  /** What comes of an attempt to delete a version for good. */
+  /** The outcome of an attempt to delete a version permanently. */
   enum Erasure {
     /** The store keeps no versions of what is written now. */
     UNVERSIONED,
@@ -46,13 +46,13 @@ public interface OldVersions {
   }
 
   /**
-   * Tells all versions of the objects with a prefix, the current ones too. There may be millions,
-   * so they must not be gathered. Those with one name follow each other, and of two with the same
-   * time the later one comes first.
+   * Lists all versions of the objects with a prefix, including the current ones. Do not collect
+   * them, because there may be millions. The versions of one object must be adjacent. If two have
+   * the same time, the later one comes first.
    */
   void list(String prefix, Consumer<Version> each) throws E2dException;
 
-  /** Reads a version that is no deletion, as {@link Store#read} does. */
+  /** Reads a version other than a delete marker, as {@link Store#read} does. */
   InputStream read(Version version, long offset) throws E2dException;
 
   /** Returns the store's settings; empty if it has never kept versions. */

@@ -77,14 +77,14 @@ public interface Store extends AutoCloseable {
 
   /**
    * Whether an empty store was ever written to, as far as it can find out. If it has lost its
-   * backups or is not mounted, no empty cluster is founded.
+   * backups or is not mounted, e2d does not bootstrap an empty cluster.
    */
   default boolean wasUsed() {
     return false;
   }
 
   /**
-   * Returns the way to replaced and deleted objects, without a request; empty if this kind of store
+   * Returns access to replaced and deleted objects, without a request; empty if this kind of store
    * has none.
    */
   default Optional<OldVersions> oldVersions() {
