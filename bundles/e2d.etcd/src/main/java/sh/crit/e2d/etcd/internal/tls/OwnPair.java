@@ -18,6 +18,9 @@ import sh.crit.e2d.common.files.Permissions;
  * 127.0.0.1. Both ends present it and trust nothing else. It names the user {@code root}, who may
  * do everything in an etcd with authentication.
  *
+ * <p>The certificate is encoded here because a standby and a restore need it before etcd starts.
+ * BouncyCastle is not installed by then unless there is a CA key, and would load over 400 classes.
+ *
  * @param certificate in PEM
  * @param key in PEM
  */
