@@ -17,8 +17,20 @@ public final class SavedText {
    * @throws CharacterCodingException if it is in another encoding, or no text
    */
   public static String decode(byte[] bytes) throws CharacterCodingException {
-    String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    return withoutMark(charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+  }
+
+  /** Removes the byte order mark from the start of a text. */
+  public static String withoutMark(String text) {
     return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+  }
+
+  /** Converts text with a byte order mark to UTF-8 without one. Other content is unchanged. */
+  public static byte[] withoutMark(byte[] bytes) {
+    String text = new String(bytes, charset(bytes));
+    return text.startsWith(BYTE_ORDER_MARK)
+        ? withoutMark(text).getBytes(StandardCharsets.UTF_8)
+        : bytes;
   }
 
   /** The bytes of a text in the encoding of a former content, and with its byte order mark. */

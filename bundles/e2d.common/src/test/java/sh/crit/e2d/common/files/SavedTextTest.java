@@ -1,5 +1,6 @@
 package sh.crit.e2d.common.files;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -19,6 +20,21 @@ class SavedTextTest {
         assertEquals(text, SavedText.decode((mark + text).getBytes(Charset.forName(charset))));
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void convertsMarkedTextToUtf8(String charset) {
+    byte[] saved = "\ufeffZoë\r\n".getBytes(Charset.forName(charset));
+
+    assertArrayEquals("Zoë\r\n".getBytes(StandardCharsets.UTF_8), SavedText.withoutMark(saved));
+  }
+
+  @Test
+  void leavesBinaryContentUnchanged() {
+    byte[] der = {0x30, (byte) 0x82, 1, (byte) 0xff};
+
+    assertArrayEquals(der.clone(), SavedText.withoutMark(der));
   }
 
   @Test

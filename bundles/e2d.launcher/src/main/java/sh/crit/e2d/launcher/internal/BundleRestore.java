@@ -20,6 +20,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
+import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.common.machine.ListedDisk;
 import sh.crit.e2d.common.machine.Mounts;
 import sh.crit.e2d.common.text.HumanText;
@@ -114,10 +115,7 @@ final class BundleRestore {
       return bundles.passphrase(around.resolve(call.flag("--passphrase-file").orElseThrow()));
     }
     // A shell that fills it from a file leaves a byte order mark and a carriage return.
-    return around
-        .environment()
-        .getOrDefault(VARIABLE, "")
-        .replace("\ufeff", "")
+    return SavedText.withoutMark(around.environment().getOrDefault(VARIABLE, ""))
         .lines()
         .findFirst()
         .orElseThrow(() ->

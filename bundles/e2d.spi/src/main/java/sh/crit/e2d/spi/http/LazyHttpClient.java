@@ -17,6 +17,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.SavedText;
 
 /** The JDK's client, created on demand, because it has threads and many plugins are never used. */
 final class LazyHttpClient {
@@ -47,7 +48,7 @@ final class LazyHttpClient {
   synchronized void trust(Path file) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(file.toFile())) {
-      byte[] content = ByteOrderMark.removed(in.readAllBytes());
+      byte[] content = SavedText.withoutMark(in.readAllBytes());
       if (!Arrays.equals(content, trusted)) {
         builder.sslContext(trusting(content));
         trusted = content;

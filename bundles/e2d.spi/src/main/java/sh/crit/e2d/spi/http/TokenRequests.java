@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.SavedText;
 
 /**
  * The requests that get one token: from a metadata service, or from a server of OAuth 2.0. Errors
@@ -163,7 +164,7 @@ public final class TokenRequests {
   public String file(String setting, String name) throws E2dException {
     // Unlike a channel, this stream does not fail on an interrupted thread.
     try (InputStream in = new FileInputStream(name)) {
-      return new String(ByteOrderMark.removed(in.readNBytes(LARGEST_FILE)), UTF_8).strip();
+      return new String(SavedText.withoutMark(in.readNBytes(LARGEST_FILE)), UTF_8).strip();
     } catch (IOException e) {
       String shown = name.matches("/[ -~]{0,199}") ? name : "its file";
       throw unusable(setting + ": " + shown + " is missing or not readable for this user");

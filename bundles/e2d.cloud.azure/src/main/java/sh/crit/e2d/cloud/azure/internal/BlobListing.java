@@ -16,6 +16,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
+import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.spi.storage.HttpStore;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -105,9 +106,8 @@ final class BlobListing {
       DocumentBuilder parser = factory.newDocumentBuilder();
       // Without one the parser prints its errors.
       parser.setErrorHandler(new DefaultHandler());
-      String withoutByteOrderMark = xml.substring(Math.max(0, xml.indexOf('<')));
       return parser
-          .parse(new InputSource(new StringReader(withoutByteOrderMark)))
+          .parse(new InputSource(new StringReader(SavedText.withoutMark(xml))))
           .getDocumentElement();
     } catch (ParserConfigurationException | SAXException | IOException e) {
       throw new IllegalArgumentException("no XML", e);

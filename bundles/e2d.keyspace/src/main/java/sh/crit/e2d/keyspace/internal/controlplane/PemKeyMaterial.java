@@ -12,11 +12,13 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
+import sh.crit.e2d.common.files.SavedText;
 
 /** The keys in a PEM file, including those of its certificates. A damaged file has none. */
 record PemKeyMaterial(List<PrivateKeyInfo> privateKeys, List<SubjectPublicKeyInfo> publicKeys) {
@@ -28,7 +30,12 @@ record PemKeyMaterial(List<PrivateKeyInfo> privateKeys, List<SubjectPublicKeyInf
   static PemKeyMaterial parse(byte[] file) {
     List<PrivateKeyInfo> privateKeys = new ArrayList<>();
     List<SubjectPublicKeyInfo> publicKeys = new ArrayList<>();
-    String text = new String(file, UTF_8).replace("\ufeff", "");
+    // Files that were concatenated may each begin with a byte order mark.
+    String text =
+        new String(file, UTF_8)
+            .lines()
+            .map(SavedText::withoutMark)
+            .collect(Collectors.joining("\n"));
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object block = parser.readObject(); block != null; block = parser.readObject()) {
         if (block instanceof X509CertificateHolder certificate) {
