@@ -1,6 +1,7 @@
 package sh.crit.e2d.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -162,8 +163,10 @@ class TypedValuesTest {
   }
 
   @Test
-  void aFileMayHaveTheFenceOfAChat() {
-    assertEquals(Loading.valid("host: 10.0.0.1"), Loading.valid("```yaml\nhost: 10.0.0.1\n```\n"));
+  void aMarkdownFenceIsNamedAsTheProblem() {
+    String problems = Loading.problems("```yaml\nhost: 10.0.0.1\n```\n", Map.of()).toString();
+    assertTrue(
+        problems.contains("not readable as YAML at column 1: found character '`'"), problems);
   }
 
   /** A file of variables for containers keeps the quotes that a shell would remove. */

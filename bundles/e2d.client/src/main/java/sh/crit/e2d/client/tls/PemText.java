@@ -18,8 +18,7 @@ import sh.crit.e2d.common.files.SavedText;
 
 /**
  * Finds the blocks of a PEM file, whatever people and programs have made of it: another encoding,
- * one long line, line ends written as {@code \n}, dashes that a word processor changed, Base64
- * around the whole file as in a kubeconfig, or DER.
+ * one long line, line ends written as {@code \n}, dashes that a word processor changed, or DER.
  */
 final class PemText {
   /** More than all authorities trusted by an operating system need. */
@@ -28,7 +27,6 @@ final class PemText {
   private static final String DASHES = "[-\u2010-\u2015]{2,}";
   private static final String LABEL = "([A-Z0-9][A-Z0-9 ]{0,39}?)";
   private static final Pattern BEGIN = Pattern.compile(DASHES + "BEGIN " + LABEL + DASHES);
-  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\\s]{16,}=*\\s*");
 
   /** Lines like {@code Comment: …}, which some tools write above the Base64 text. */
   private static final Pattern HEADER = Pattern.compile("(?m)^[\\w-]+: .*$");
@@ -98,22 +96,6 @@ final class PemText {
    * @throws GeneralSecurityException if it ends within a block, or is a key store
    */
   static List<Block> blocks(Path file, byte[] bytes) throws GeneralSecurityException {
-    List<Block> found = marked(file, bytes);
-    return found.isEmpty() ? marked(file, unwrapped(bytes)) : found;
-  }
-
-  /** The content of a file that is Base64 as a whole; empty for any other. */
-  private static byte[] unwrapped(byte[] bytes) {
-    String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    try {
-      return BASE64.matcher(text).matches() ? Base64.getMimeDecoder().decode(text) : new byte[0];
-    } catch (IllegalArgumentException e) {
-      // Words, which have the same letters.
-      return new byte[0];
-    }
-  }
-
-  private static List<Block> marked(Path file, byte[] bytes) throws GeneralSecurityException {
     String kind = DerKind.of(bytes);
     if (!kind.isEmpty()) {
       return List.of(Block.of(kind, bytes));

@@ -48,8 +48,6 @@ class SavedPemTest {
     texts.put("indented", pem.replaceAll("(?m)^", "  "));
     texts.put("dashes of a word processor", pem.replace("-----", "\u2014\u2014-"));
     texts.put("a lost dash", pem.replace("-----BEGIN", "----BEGIN"));
-    texts.put(
-        "Base64", Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII)));
     Map<String, byte[]> files = new LinkedHashMap<>();
     texts.forEach((name, text) -> files.put(name, text.getBytes(StandardCharsets.UTF_8)));
     files.put("UTF-16", ("\ufeff" + pem).getBytes(StandardCharsets.UTF_16LE));
@@ -124,6 +122,11 @@ class SavedPemTest {
             + " is a key store (PKCS#12 or JKS); convert it, for example with: openssl pkcs12 -in"
             + " FILE -nodes -out NEWFILE",
         assertThrows(GeneralSecurityException.class, () -> PemFile.read(store)).getMessage());
+    Path encoded = write(Base64.getEncoder().encodeToString(cert.getBytes(StandardCharsets.UTF_8)));
+    assertEquals(
+        encoded + " contains no certificate; use a PEM file that does",
+        assertThrows(GeneralSecurityException.class, () -> PemFile.read(encoded).certificates())
+            .getMessage());
     Path request = write(cert.replace("CERTIFICATE", "CERTIFICATE REQUEST"));
     assertEquals(
         request + " contains no certificate but a CERTIFICATE REQUEST; use another file",

@@ -20,7 +20,6 @@ import sh.crit.e2d.config.internal.yaml.YamlReader;
  */
 final class YamlText {
   private static final Pattern LINE_END = Pattern.compile("\r\n?|\n");
-  private static final Pattern FENCE = Pattern.compile("(?m)^```.*$");
   private static final Pattern COMMA = Pattern.compile("(?:\\s|#.*)*+(,[ \\t]*)");
   private static final Pattern COMMENT_LINES = Pattern.compile("(?:\\R[ \\t]*(?:#.*)?)*+");
 
@@ -37,12 +36,10 @@ final class YamlText {
     Matcher first = LINE_END.matcher(text);
     this.lineEnd = first.find() ? first.group() : "\n";
     this.places = new int[text.length() + 1];
-    String unfenced =
-        FENCE.matcher(text).replaceAll(line -> "\u200b".repeat(line.group().length()));
     StringBuilder parsed = new StringBuilder();
     int count = 0;
     for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
-      String plain = TypedText.spaced(Character.toString(unfenced.codePointAt(at)));
+      String plain = TypedText.spaced(Character.toString(text.codePointAt(at)));
       if (!plain.isEmpty()) {
         parsed.append(plain.replace('\t', ' '));
         places[count++] = at;

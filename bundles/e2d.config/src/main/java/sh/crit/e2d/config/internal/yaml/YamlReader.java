@@ -31,9 +31,6 @@ public final class YamlReader {
   private static final int MAX_ALIASES = 20;
   private static final Pattern BARE_V6 = Pattern.compile("\\[[0-9a-fA-F]*:[0-9a-fA-F:.]*\\]");
 
-  /** Around text that was copied from a chat or a page in Markdown. */
-  private static final Pattern FENCE = Pattern.compile("(?m)^```.*$");
-
   private static final Pattern TAB = Pattern.compile("\t");
 
   /** One after something else than white space. */
@@ -52,7 +49,7 @@ public final class YamlReader {
 
   /** The mapping in the text; empty if there is none, or if it is unusable. */
   public Optional<MappingNode> read(String written) {
-    String text = untabbed(FENCE.matcher(TypedText.spaced(written)).replaceAll(""));
+    String text = untabbed(TypedText.spaced(written));
     try {
       Node root = compose(text);
       if (root == null || root.getTag().equals(Tag.NULL)) {

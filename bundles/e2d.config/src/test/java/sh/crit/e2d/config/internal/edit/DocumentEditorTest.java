@@ -62,7 +62,6 @@ class DocumentEditorTest {
             "# \ud83d\ude00\u200b\nzone:\u00a0a\n",
             "zone b",
             "# \ud83d\ude00\u200b\nzone:\u00a0b\n"),
-        Arguments.of("```yaml\nzone: a\n```\n", "name n", "```yaml\nzone: a\nname: n\n```\n"),
         Arguments.of(
             "{\n  \"zone\": \"a\"\n}\n",
             "cluster.size 1",

@@ -15,7 +15,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,7 +96,6 @@ class FileIssuerTest {
     for (byte[] saved :
         List.of(
             all.getBytes(StandardCharsets.UTF_16LE),
-            Base64.getEncoder().encode(all.getBytes(UTF_8)),
             all.replace("\n", "\\n").getBytes(UTF_8),
             all.getBytes(UTF_8))) {
       renew(Files.write(file, saved));
