@@ -39,7 +39,7 @@ final class LayerTable {
               Map.entry("spi", Set.of("api", "common")),
               Map.entry("internal", Set.of("api", "spi", "common")),
               Map.entry("brain", Set.of("api", "internal", "common")),
-              Map.entry("core", Set.of("api", "spi", "internal", "common", "brain")),
+              Map.entry("core", Set.of("api", "spi", "internal", "common", "client", "brain")),
               Map.entry("standby", PROVIDER),
               Map.entry("contracts", Set.of("api", "spi", "common")),
               Map.entry("client", Set.of("common")),

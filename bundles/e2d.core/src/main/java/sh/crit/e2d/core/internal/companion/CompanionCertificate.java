@@ -1,17 +1,15 @@
 package sh.crit.e2d.core.internal.companion;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.internal.crypto.CertificateView;
 
-/** Tells when the certificate ends with which a companion reaches etcd. Somebody else renews it. */
+/** Reports when the companion's client certificate expires. e2d does not renew it. */
 final class CompanionCertificate {
 
   private static final String USE = "companion";
@@ -20,9 +18,8 @@ final class CompanionCertificate {
   private CompanionCertificate() {}
 
   static CertificateView read(Path file, Instant now) {
-    try (InputStream in = Files.newInputStream(file)) {
-      X509Certificate certificate =
-          (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+    try {
+      X509Certificate certificate = PemFile.read(file).chain().getFirst();
       Instant end = certificate.getNotAfter().toInstant();
       String problem =
           now.plus(SOON).isBefore(end)
@@ -31,8 +28,8 @@ final class CompanionCertificate {
       String subject = certificate.getSubjectX500Principal().getName();
       return new CertificateView(
           USE, file.toString(), subject, end.toString(), "", problem, now.isBefore(end));
-    } catch (IOException | CertificateException e) {
-      // The client reads more forms of the file, and says so itself if it cannot.
+    } catch (IOException | GeneralSecurityException e) {
+      // The etcd client reads the same file, and reports why it is unusable.
       return new CertificateView(USE, file.toString(), "", "", "", "", true);
     }
   }
