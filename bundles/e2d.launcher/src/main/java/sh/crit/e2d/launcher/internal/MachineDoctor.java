@@ -60,7 +60,7 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     }
     DoctorView view = examine(call, choice, context.node(choice).read());
     context.print(
-        (call.json() ? ViewJson.GSON.toJson(view) : DoctorText.of(view, TextLayout.PLAIN))
+        (call.json() ? ViewJson.write(view) : DoctorText.of(view, TextLayout.PLAIN))
             + System.lineSeparator());
     return view.passed() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
   }
@@ -121,8 +121,7 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
               node, "store", Result.UNCHECKED, e.getMessage(), "check again when the node runs"));
     }
     String caveat = "; this command does not read /etc/e2d.conf, so check again when the node runs";
-    return ViewJson.GSON
-        .fromJson(answer.toString(StandardCharsets.UTF_8), DoctorView.class)
+    return ViewJson.read(answer.toString(StandardCharsets.UTF_8), DoctorView.class)
         .findings()
         .stream()
         .map(each ->

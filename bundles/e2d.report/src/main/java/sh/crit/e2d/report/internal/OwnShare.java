@@ -79,8 +79,7 @@ final class OwnShare implements AutoCloseable {
     this.services = services;
     view("system.json", () -> system(version));
     live.put(
-        "configuration.json",
-        redactor -> Stream.of(ViewJson.GSON.toJson(configuration().settings())));
+        "configuration.json", redactor -> Stream.of(ViewJson.write(configuration().settings())));
     live.put(
         "log/e2d-recent.log",
         redactor -> OwnLogFilter.filter(require(RecentLog.class).text().lines(), redactor));
@@ -113,9 +112,7 @@ final class OwnShare implements AutoCloseable {
 
   private void view(String name, View view) {
     live.put(
-        name,
-        redactor ->
-            Stream.of(ViewJson.GSON.toJson(redactor.tree(ViewJson.GSON.toJsonTree(view.get())))));
+        name, redactor -> Stream.of(ViewJson.indented(redactor.tree(ViewJson.tree(view.get())))));
   }
 
   private void store(Path folder, int length, LineFilter filter, String... names) {

@@ -61,7 +61,7 @@ final class ReportArchive {
         shares.add(download.get().writeTo(zip, folders));
       }
       zip.putNextEntry(new ZipEntry("e2d-report/nodes.json"));
-      zip.write((ViewJson.GSON.toJson(shares) + "\n").getBytes(UTF_8));
+      zip.write((ViewJson.write(shares) + "\n").getBytes(UTF_8));
       return shares;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -28,7 +28,7 @@ final class ReportQuestions {
 
   static String answer(OwnShare own, String question) throws E2dException {
     Wanted wanted = parse(question, Wanted.class);
-    return ViewJson.GSON.toJson(own.read(String.valueOf(wanted.file()), wanted.position()));
+    return ViewJson.write(own.read(String.valueOf(wanted.file()), wanted.position()));
   }
 
   /**
@@ -70,7 +70,7 @@ final class ReportQuestions {
         peer.name(),
         (file, position) -> {
           // A question cannot have line ends.
-          String question = ViewJson.GSON.toJsonTree(new Wanted(file, position)).toString();
+          String question = ViewJson.tree(new Wanted(file, position)).toString();
           Questions.Reply reply = questions.ask(peer, TOPIC, question, TIMEOUT).join();
           return switch (reply.outcome()) {
             case ANSWERED -> parse(reply.text(), ReportPiece.class);
@@ -84,7 +84,7 @@ final class ReportQuestions {
 
   private static <T> T parse(String text, Class<T> type) throws E2dException {
     try {
-      return Optional.ofNullable(ViewJson.GSON.fromJson(text, type))
+      return Optional.ofNullable(ViewJson.read(text, type))
           .orElseThrow(() -> OwnShare.failure("the message is empty", null));
     } catch (JsonParseException e) {
       throw OwnShare.failure("the message is unreadable", e);

@@ -13,9 +13,11 @@ import java.util.Locale;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.node.Assessment;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 
@@ -104,12 +106,16 @@ public record Readiness(
     return JsonParser.parseString(json).getAsJsonObject();
   }
 
+  private NodeStatusView view() {
+    return ViewJson.read(json, NodeStatusView.class);
+  }
+
   private Assessment assessment() {
     return codes().stream()
         .filter(code -> node.isEmpty() && StartWait.isCode(code))
         .findFirst()
         .map(code -> StartWait.assess(etcdPid != 0, code))
-        .orElseGet(() -> Triage.assess(StatusJson.read(json)));
+        .orElseGet(() -> Triage.assess(view()));
   }
 
   /** The state for people, to whom "degraded" means that clients can still write. */
@@ -200,9 +206,7 @@ public record Readiness(
 
   /** Whether only other members have answered. On a busy machine the local one may just be late. */
   boolean lagsBehindQuorum() {
-    return degraded()
-        && awaits(WaitingState.SICKNESS)
-        && !StatusJson.read(json).members().isEmpty();
+    return degraded() && awaits(WaitingState.SICKNESS) && !view().members().isEmpty();
   }
 
   /** The awaited conditions in one line. */
@@ -226,13 +230,10 @@ public record Readiness(
           .forEach(code -> report.append(System.lineSeparator()).append("  code: ").append(code));
       warnings.forEach(
           each -> report.append(System.lineSeparator()).append("  warning: ").append(each));
-      // Without codes, as from a node of 1.0.0, the advice could be wrong.
-      if (fields().has("codedWaits")) {
-        Assessment is = assessment();
-        report.append(
-            "%n  condition: %s%n  writes: %s%n  data: %s%n  action: %s"
-                .formatted(is.condition(), is.writes(), is.data(), is.action()));
-      }
+      Assessment is = assessment();
+      report.append(
+          "%n  condition: %s%n  writes: %s%n  data: %s%n  action: %s"
+              .formatted(is.condition(), is.writes(), is.data(), is.action()));
     }
     return report.toString();
   }

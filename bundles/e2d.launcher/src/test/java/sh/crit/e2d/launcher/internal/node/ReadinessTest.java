@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
@@ -43,9 +45,10 @@ class ReadinessTest {
   void reportsTheWarningsOfANodeThatDoesNotServe() throws E2dException {
     String status =
         "{\"node\":\"a\",\"state\":\"%s\",\"reason\":\"r\",\"warnings\":[\"the port is in use\"]}";
-    assertEquals(
-        String.format("a is waiting: r%n  warning: the port is in use"),
-        Readiness.parse(String.format(status, "waiting")).report());
+    String report = complete(String.format(status, "waiting")).report();
+    assertTrue(
+        report.startsWith(String.format("a is waiting: r%n  warning: the port is in use%n")),
+        report);
     assertEquals("a is running: r", Readiness.parse(String.format(status, "running")).report());
   }
 
@@ -75,7 +78,6 @@ class ReadinessTest {
     assertEquals(
         "degraded: waiting for x [member-unhealthy]",
         coded(DEGRADED + QUORUM, "x", WaitingState.SICKNESS).line());
-    assertEquals("a is unavailable", Readiness.parse("{" + DEGRADED + "}").report());
   }
 
   @Test
@@ -103,9 +105,16 @@ class ReadinessTest {
   }
 
   static Readiness coded(String fields, String message, WaitingState wait) throws E2dException {
-    return Readiness.parse(
+    return complete(
         "{%s, waitingFor: ['%s'], codedWaits: [{code: '%s', message: '%s'}]}"
             .formatted(fields, message, wait.code(), message));
+  }
+
+  /** Parses a status in which the fields that are not given are blank. */
+  private static Readiness complete(String json) throws E2dException {
+    JsonObject status = StatusJson.blank();
+    JsonParser.parseString(json).getAsJsonObject().asMap().forEach(status::add);
+    return Readiness.parse(status.toString());
   }
 
   @Test

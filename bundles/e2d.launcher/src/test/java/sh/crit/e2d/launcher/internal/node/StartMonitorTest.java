@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,7 +198,10 @@ class StartMonitorTest {
   }
 
   private static Readiness status(String state, long etcd, String reason) {
-    return new Readiness("{}", "a", state, reason, etcd, List.of(), List.of());
+    JsonObject status = StatusJson.blank();
+    status.addProperty("state", state);
+    String json = status.toString();
+    return new Readiness(json, "a", state, reason, etcd, List.of(), List.of());
   }
 
   private static long seconds(int count) {

@@ -11,7 +11,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Process;
 import org.osgi.service.component.annotations.Component;
-import sh.crit.e2d.shell.internal.command.Json;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.spi.command.TextLayout;
 
 /** Formats the views of the appliance in a Gogo session, for the width of its terminal. */
@@ -53,7 +53,7 @@ public final class ViewConverter implements Converter {
 
   /** A line for each field, or one line for all where the record is part of something else. */
   private static String fields(Record view, int level, CommandSession session) {
-    Map<String, Object> fields = Json.fields(view);
+    Map<String, Object> fields = ViewJson.fields(view);
     int width = fields.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
     StringJoiner text =
         level == INSPECT ? new StringJoiner("\n") : new StringJoiner(", ", "{", "}");

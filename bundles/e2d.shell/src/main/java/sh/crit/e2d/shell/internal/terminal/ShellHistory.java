@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import org.jline.reader.impl.history.DefaultHistory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
+import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
-import sh.crit.e2d.shell.internal.command.Json;
 import sh.crit.e2d.spi.command.Call;
 
 /** The typed lines. One that may set a value is kept only if that is known to be no secret. */
@@ -68,6 +68,6 @@ final class ShellHistory extends DefaultHistory {
     Call get = new Call("config get", List.of(key), Map.of());
     return new CommandRunner(commands).run(get, any -> {}, Optional.empty()).value()
             instanceof Record row
-        && Boolean.FALSE.equals(Json.fields(row).get("secret"));
+        && Boolean.FALSE.equals(ViewJson.fields(row).get("secret"));
   }
 }

@@ -49,6 +49,8 @@ class SnapshotOSGiTest {
     "sh.crit.e2d.spi.",
     "sh.crit.e2d.internal.",
     "com.google.gson",
+    "com.google.gson.reflect",
+    "com.google.gson.stream",
     "org.slf4j",
     "org.slf4j.event",
     "org.slf4j.spi",
