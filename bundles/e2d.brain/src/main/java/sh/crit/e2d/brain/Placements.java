@@ -151,7 +151,7 @@ public final class Placements {
     return node.machine().map(MachineInfo::id).filter(id -> !id.isEmpty());
   }
 
-  /** Earlier versions do not tell their machine. The address of a silent node may be reused. */
+  /** A node may not know its machine. The address of a silent node may be reused. */
   private Optional<String> machineOf(PeerSighting sighting) {
     return announced(sighting.info())
         .or(() ->

@@ -28,9 +28,9 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  *
  * <p>Nothing of this is saved, so a machine that comes back without a notice takes part again.
  *
- * <p>A member leaves before its successor joins, because earlier versions remove any member beyond
- * the size. Only a cluster of one does it the other way round. The last writes are not stopped by
- * an alarm, because the backup would contain it.
+ * <p>A member leaves before its successor joins, because the leader's node removes any member
+ * beyond the size. Only a cluster of one does it the other way round. The last writes are not
+ * stopped by an alarm, because the backup would contain it.
  */
 final class Departure {
   /** Machines that go together have told each other by then, and a new voter has got clients. */

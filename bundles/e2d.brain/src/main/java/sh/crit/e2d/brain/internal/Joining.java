@@ -81,7 +81,8 @@ final class Joining {
     List<String> fromMembers =
         context.present().stream()
             .filter(p -> lists(cluster, p) || p.peerUrl().equals(context.self().peerUrl()))
-            .flatMap(p -> ConfigurationConflicts.between(context, p).stream())
+            .flatMap(
+                p -> ConfigurationConflicts.between(context, p).or(p::versionConflict).stream())
             .toList();
     if (!fromMembers.isEmpty()) {
       return fromMembers;

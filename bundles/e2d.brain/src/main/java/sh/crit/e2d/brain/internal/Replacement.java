@@ -92,17 +92,12 @@ final class Replacement {
         && context.clusterPeers().stream().noneMatch(p -> p.status() == NodeStatus.RUNNING);
   }
 
-  /** The leader's node does this. If that has an earlier e2d, all other nodes do. */
+  /** The leader's node does this. */
   static Optional<Decision> removeGone(
       RuleContext context, ClusterReading cluster, NodeStatus status) {
-    boolean inCharge =
-        FailureDetector.leads(context, cluster)
-            || cluster
-                .member(cluster.leaderId())
-                .flatMap(context::nodeOf)
-                .filter(p -> p.machine().isEmpty())
-                .isPresent();
-    if (!inCharge || context.spec().keepsVolume() || !context.readingIsAfterLastStep()) {
+    if (!FailureDetector.leads(context, cluster)
+        || context.spec().keepsVolume()
+        || !context.readingIsAfterLastStep()) {
       return Optional.empty();
     }
     List<Member> silent =

@@ -40,7 +40,8 @@ final class Peers {
   private Optional<Rewind> rewind = Optional.empty();
   private Optional<Stance> stance = Optional.empty();
   private long removedBy;
-  private Optional<OwnerInfo> owner = Optional.empty();
+  private Optional<OwnerInfo> owner =
+      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
   private Optional<MachineInfo> machine = Optional.empty();
   private Optional<BackupState> backup = Optional.empty();
   private Duration age = Duration.ofSeconds(1);
@@ -86,6 +87,7 @@ final class Peers {
       case "replaced" ->
           owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "cluster c9", ""));
       case "owner" -> owner = Optional.of(new OwnerInfo("", "", OwnerInfo.State.OWNER, "", ""));
+      case "too-old" -> owner = Optional.empty();
       case "committed" -> committed = true;
       default -> throw words.unknown(word);
     }

@@ -33,7 +33,7 @@ import sh.crit.e2d.internal.cluster.Vitals;
  * @param node the sender's state
  */
 record GossipMessage(int schema, long sequence, NodeInfo node) {
-  /** Written by this version; from 2 on the sender answers questions. */
+  /** Written by this version. 1.1.0 puts no questions to the sender of a lower one. */
   static final int SCHEMA = 2;
 
   /** Far more than a node's state needs; limits the memory that a peer can use up here. */

@@ -27,9 +27,6 @@ import sh.crit.e2d.internal.gossip.Questions;
 final class RequestReply implements Questions, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestReply.class);
 
-  /** The first schema of {@link GossipMessage} whose senders answer questions. */
-  private static final int ANSWERS_SINCE = 2;
-
   private final Transport transport;
   private final Responders responders;
   private final AtomicLong lastId;
@@ -134,10 +131,6 @@ final class RequestReply implements Questions, AutoCloseable {
     }
     if (route == null || !transport.reaches(route.peer())) {
       return CompletableFuture.completedFuture(Reply.of(Outcome.SILENT, "is unreachable"));
-    }
-    if (route.last().schema() < ANSWERS_SINCE) {
-      return CompletableFuture.completedFuture(
-          Reply.of(Outcome.UNKNOWN, "runs an earlier version of e2d that does not support this"));
     }
     if (!PeerMessage.fits(text)) {
       throw new IllegalArgumentException("a request of more than " + MAX_BYTES + " bytes");

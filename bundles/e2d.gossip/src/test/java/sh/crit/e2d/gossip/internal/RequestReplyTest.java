@@ -159,15 +159,6 @@ class RequestReplyTest {
         Reply.of(Outcome.UNKNOWN, "does not support this request"), ask("echo", "").join());
   }
 
-  /** It would not understand the question, and log a warning. */
-  @Test
-  void aPeerOfAnEarlierVersionIsNotAsked() {
-    connect(true, 1);
-
-    assertEquals(Outcome.UNKNOWN, ask("echo", "").join().outcome());
-    assertEquals(List.of(), sent);
-  }
-
   @Test
   void withoutACaKeyOnlyQuestionsForAnybodyAreAnswered() {
     connect(false, GossipMessage.SCHEMA);

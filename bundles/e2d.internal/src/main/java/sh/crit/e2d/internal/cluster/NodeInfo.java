@@ -22,15 +22,14 @@ import sh.crit.e2d.api.model.Stance;
  * @param founding its votes for founding a cluster
  * @param recovery its vote for the recovery of a cluster that has lost its majority
  * @param recoveries the recoveries that its data includes
- * @param stance the state that its operator has set; empty if its version does not send it
+ * @param stance the state that its operator has set
  * @param rewind an order to restore the running cluster from a backup
  * @param letGoBy the cluster that has removed it, while it has no new data. Until then it neither
- *     founds nor restores another cluster. 0 for none, and if its version does not send it
- * @param backup the backups that it can read; empty while its etcd is running, and if its version
- *     does not send it. Nodes that send it also support {@link Ballot#time}
- * @param vitals what it has measured; empty if its version does not send that
- * @param machine what it knows of machines; empty if its version does not send that
- * @param owner what it knows of the store's owner; empty if its version does not send that
+ *     founds nor restores another cluster. 0 for none
+ * @param backup the backups that it can read; empty while its etcd is running
+ * @param vitals what it has measured; empty if that cannot be read
+ * @param machine what it knows of machines
+ * @param owner what it knows of the store's owner; empty only before 1.1.0
  */
 public record NodeInfo(
     String name,
@@ -54,7 +53,7 @@ public record NodeInfo(
     Optional<Vitals> vitals,
     Optional<MachineInfo> machine,
     Optional<OwnerInfo> owner) {
-  /** Messages of earlier versions do not have all fields. */
+  /** Absent fields are left out of a message, and nodes before 1.1.0 do not know all of them. */
   public NodeInfo {
     reason = reason == null ? null : FoundingNames.withoutClusterToken(reason);
     recovery = recovery == null ? Optional.empty() : recovery;
@@ -65,5 +64,17 @@ public record NodeInfo(
     vitals = vitals == null ? Optional.empty() : vitals;
     machine = machine == null ? Optional.empty() : machine;
     owner = owner == null ? Optional.empty() : owner;
+  }
+
+  /**
+   * Returns why this version does not work with the node; empty if it runs 1.1.0 or later. Such a
+   * node still counts as present, because it may have a cluster.
+   */
+  public Optional<String> versionConflict() {
+    return owner.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "node %s at %s runs an e2d older than 1.1.0; upgrade all nodes to 1.1.0 first, or stop all nodes and then upgrade them"
+                .formatted(name, gossip));
   }
 }

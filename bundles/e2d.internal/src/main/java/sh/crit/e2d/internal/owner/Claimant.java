@@ -44,8 +44,6 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
     MOVED,
     /** Another member knows that the cluster is a copy. */
     COPY,
-    /** Another member runs e2d 1.0.0 or earlier, which does not tell copies apart. */
-    OLD_MEMBER,
     /** It started etcd on the owner's record alone, before the backups were listed. */
     UNLISTED,
     /** It has saved that its cluster was replaced. */

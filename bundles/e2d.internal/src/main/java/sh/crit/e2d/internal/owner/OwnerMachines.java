@@ -19,7 +19,7 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
     if (me.isKnownCopy()) {
       return recordedMembers().anyMatch(this::hasRecordedFingerprint);
     }
-    if (!canTellCopies()) {
+    if (!me.knowsMachines()) {
       return true;
     }
     if (record.owner().machines().isEmpty()) {
@@ -27,10 +27,6 @@ record OwnerMachines(OwnerRecord record, Claimant me) {
     }
     return recordedMembers()
         .anyMatch(at -> hasRecordedFingerprint(at) || !record.fingerprints().containsKey(at));
-  }
-
-  boolean canTellCopies() {
-    return me.knowsMachines() && !me.has(Mark.OLD_MEMBER);
   }
 
   private Stream<String> recordedMembers() {

@@ -19,12 +19,11 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
  * @param replaced former owners, which do not simply start again; the latest first
  * @param mayReturn those of them that have the store back if they serve and the owner is silent
  * @param exchange the questions that every node with the owner's data answers
- * @param boots the kernels on which the owner has last served, by address. 1.0.0 drops them, and
- *     empty nodes then ask
- * @param quorum the questions that only nodes with a quorum answer. 1.0.0 drops them, and they are
- *     then asked again
- * @param replacedMillis when the former owners before the last one were replaced. 1.0.0 drops this,
- *     and the time of the last claim counts then
+ * @param boots the kernels on which the owner has last served, by address. A record that 1.0.0 has
+ *     written has none, and empty nodes then ask
+ * @param quorum the questions that only nodes with a quorum answer
+ * @param replacedMillis when the former owners before the last one were replaced. A record that
+ *     1.0.0 has written lacks this, and the time of the last claim counts then
  */
 public record OwnerRecord(
     Party owner,
@@ -127,8 +126,8 @@ public record OwnerRecord(
   }
 
   /**
-   * Returns the record that counts. Earlier versions of e2d write only timelines, so a higher one
-   * of another cluster makes the stored record stale. When that cluster began is not known then.
+   * Returns the record that counts. Builds before 1.0.0 wrote only timelines, so a higher one of
+   * another cluster makes the stored record stale. When that cluster began is not known then.
    */
   public static OwnerRecord inForce(Optional<OwnerRecord> stored, History history) {
     return stored

@@ -121,7 +121,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
             && me.party().isRecoveredFrom(record.owner()));
   }
 
-  /** The next question of a member with 1.0.0 drops the time that the clocks are compared by. */
+  /** A record that 1.0.0 has written lacks the time that the clocks are compared by. */
   private boolean hasLostItsTime(OwnerRecord.Exchange answer) {
     return answer.answeredMillis() == 0
         && answer.isOpen()
@@ -232,7 +232,7 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     }
     if (me.party().isRecoveredFrom(record.owner())) {
       return unlessCopy(
-          !machines().canTellCopies() || machines().areOthersGone(),
+          !me.knowsMachines() || machines().areOthersGone(),
           answer == Answer.SILENT && wasAnsweredByStranger() ? Answer.ALIVE : answer);
     }
     Claimant.Past past = me.past();

@@ -76,7 +76,7 @@ final class FalseObservations {
             i.backup().map(FalseObservations::oldestFirst),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()),
+            i.owner()),
         sighting.heardNanos());
   }
 

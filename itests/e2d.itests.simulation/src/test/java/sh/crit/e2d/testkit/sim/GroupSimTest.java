@@ -83,7 +83,6 @@ class GroupSimTest {
     "TERMINATE_FIRST, 1, HOOKS, 2",
     "LAUNCH_FIRST, 3, NOTICES, 1",
     "LAUNCH_FIRST, 1, NOTICES, 1",
-    "EARLIER_RELEASE, 3, NOTICES, 4",
     "SCALE_IN, 3, NOTICES, 1",
     "SCALE_IN, 3, HOOKS, 1",
     "REBOOT, 3, NOTICES, 2",

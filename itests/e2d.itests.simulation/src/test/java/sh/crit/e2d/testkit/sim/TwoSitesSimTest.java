@@ -59,16 +59,6 @@ class TwoSitesSimTest {
     assertEquals(TwoSites.End.ONE_CLUSTER, new TwoSites(524, Variant.REAL).run());
   }
 
-  /**
-   * A member with 1.0.0 removes the time from the successor's answer, and the clocks are hours
-   * ahead.
-   */
-  @Test
-  void anAnswerThatHasLostItsTimeStopsNoCluster() {
-    assertDoesNotThrow(() -> new TwoSites(7025, Variant.REAL).run());
-    assertDoesNotThrow(() -> new TwoSites(8225, Variant.REAL).run());
-  }
-
   /** One founder has begun when its site loses its power, and the other site restores. */
   @Test
   void theOtherFoundersOfAReplacedClusterDoNotStartIt() {

@@ -82,7 +82,7 @@ final class GroupMachine {
   }
 
   private boolean hasHooks() {
-    return plan.has(GroupPlan.Support.HOOKS) && !machine.runsEarlierRelease();
+    return plan.has(GroupPlan.Support.HOOKS);
   }
 
   /** Switches it on, for the first time or after a stop. */

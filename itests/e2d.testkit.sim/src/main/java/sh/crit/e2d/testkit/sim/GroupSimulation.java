@@ -61,12 +61,10 @@ final class GroupSimulation {
   private void found() {
     sim.writeLater();
     guard.watch();
-    boolean all = random.chance(0.5);
+    // The draw keeps the seeds in GroupSimTest on their schedules.
+    random.chance(0.5);
     for (int i = 0; i < plan.size() + plan.spares(); i++) {
-      Machine machine = group.launch().machine();
-      if (plan.story() == GroupStory.EARLIER_RELEASE && (all || i % 2 == 0)) {
-        machine.runEarlierRelease();
-      }
+      group.launch();
     }
     await(120, "the founding", () -> isWhole() && sim.store().holds());
     pass(between(6, 15));
@@ -141,16 +139,14 @@ final class GroupSimulation {
     pass(between(2, 10));
   }
 
-  /** Restarts one node that will survive a loss, with {@code cluster.keepVolumes} or as 1.0.0. */
+  /** Restarts one node that will survive a loss, with {@code cluster.keepVolumes}. */
   void makeOneWaitForVolumes(List<GroupMachine> lost) {
     Machine chosen =
         shuffled(group.staying().stream().filter(m -> !lost.contains(m)).toList()).get(0).machine();
     chosen.crashAppliance();
-    if (toss()) {
-      chosen.setKeepVolumes();
-    } else {
-      chosen.runFirstRelease();
-    }
+    // The draw keeps the seeds in GroupSimTest on their schedules.
+    toss();
+    chosen.setKeepVolumes();
     chosen.startAppliance();
     pass(15);
   }

@@ -1,5 +1,6 @@
 package sh.crit.e2d.testkit.sim;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
@@ -14,7 +15,6 @@ enum GroupStory {
   WARM_POOL,
   KEPT_VOLUMES,
   SOLE_VOTER_LEAVES,
-  EARLIER_RELEASE,
   ZONE_LOST,
   MINORITY_KILLED,
   MAJORITY_KILLED,
@@ -27,10 +27,12 @@ enum GroupStory {
   ALL_STOPPED;
 
   /**
-   * ALL_STOPPED takes every second seed of ALL_KILLED, so that the other seeds keep their plans.
+   * LAUNCH_FIRST has two slots, and ALL_STOPPED takes every second seed of ALL_KILLED, so that the
+   * other seeds keep their plans.
    */
   static GroupStory of(long seed) {
-    List<GroupStory> slots = List.copyOf(EnumSet.range(TERMINATE_FIRST, UNTAGGED));
+    List<GroupStory> slots = new ArrayList<>(EnumSet.range(TERMINATE_FIRST, UNTAGGED));
+    slots.add(slots.indexOf(ZONE_LOST), LAUNCH_FIRST);
     GroupStory story = slots.get(Math.floorMod(seed, slots.size()));
     return story == ALL_KILLED && seed / slots.size() % 2 == 1 ? ALL_STOPPED : story;
   }
@@ -46,7 +48,6 @@ enum GroupStory {
       case WARM_POOL -> new RoutineStories(run).warmPool();
       case KEPT_VOLUMES -> new RoutineStories(run).keepVolumes();
       case SOLE_VOTER_LEAVES -> new RoutineStories(run).leaveByOrder();
-      case EARLIER_RELEASE -> new RoutineStories(run).upgrade();
       case ZONE_LOST -> new LossStories(run).loseZone();
       case MINORITY_KILLED -> new LossStories(run).killMinority();
       case MAJORITY_KILLED -> new LossStories(run).killMajority();
@@ -75,7 +76,7 @@ enum GroupStory {
   boolean needsNotices(int size) {
     return switch (this) {
       case SCALE_IN, SCALE_TO_ZERO, SPOT, WARM_POOL, ALL_STOPPED -> true;
-      case TERMINATE_FIRST, LAUNCH_FIRST, EARLIER_RELEASE, UNTAGGED -> size == 1;
+      case TERMINATE_FIRST, LAUNCH_FIRST, UNTAGGED -> size == 1;
       default -> false;
     };
   }
@@ -87,6 +88,6 @@ enum GroupStory {
 
   /** Whether no machine ends before its hook, if there are hooks. */
   boolean endsMachinesByHooks() {
-    return this != SPOT && compareTo(EARLIER_RELEASE) < 0;
+    return this != SPOT && compareTo(ZONE_LOST) < 0;
   }
 }

@@ -54,8 +54,6 @@ final class Machine {
   private boolean measures = true;
   private boolean heals = true;
   private boolean named = true;
-  private boolean earlierRelease;
-  private boolean firstRelease;
   private boolean keepsVolumes;
   private int boots;
   private int site;
@@ -206,10 +204,6 @@ final class Machine {
             () -> life.alive,
             () -> life.frozenUntil);
     life.gossip.joinLate(gossipNanos);
-    if (earlierRelease || firstRelease) {
-      life.gossip.translate(
-          earlierRelease ? EarlierRelease::withoutMachine : EarlierRelease::gossipOfFirstRelease);
-    }
     SimDisk disk = new SimDisk(diskContent, host, sim.invariants(), scheduler);
     life.process =
         new SimProcess(sim, host, diskContent, scheduler, etcdSince.orElse(scheduler.nanos()));
@@ -335,30 +329,10 @@ final class Machine {
     return name;
   }
 
-  boolean runsEarlierRelease() {
-    return earlierRelease;
-  }
-
-  /** Installs the {@link EarlierRelease} before the appliance starts. */
-  void runEarlierRelease() {
-    sim.world().note("n%d has the earlier release", node() + 1);
-    earlierRelease = true;
-  }
-
   /** Sets {@code cluster.keepVolumes} for the next start of e2d. */
   void setKeepVolumes() {
     sim.world().note("n%d has cluster.keepVolumes", node() + 1);
     keepsVolumes = true;
-  }
-
-  boolean runsFirstRelease() {
-    return firstRelease;
-  }
-
-  /** Limits gossip and the owner's record to what 1.0.0 knows of a store's owner. */
-  void runFirstRelease() {
-    sim.world().note("n%d has 1.0.0", node() + 1);
-    firstRelease = true;
   }
 
   /** The kernel's boot ID. */

@@ -165,24 +165,4 @@ record RoutineStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
     voter.kill();
     run.awaitWhole(60);
   }
-
-  /** Half of the machines or all run the earlier release, and their replacements this one. */
-  void upgrade() {
-    // A sole voter of that release hands over to nobody, so its cluster comes back from a backup.
-    if (plan.size() > 1) {
-      run.expectService();
-    }
-    boolean launchesFirst = run.toss();
-    for (GroupMachine old : run.shuffled(group.staying())) {
-      group.launch();
-      run.pass(launchesFirst ? PACE : 0);
-      old.terminate();
-      run.pass(launchesFirst ? 0 : PACE);
-    }
-    if (plan.size() > 1) {
-      run.awaitWhole(120);
-    } else {
-      run.awaitWholeWithHelp(120);
-    }
-  }
 }

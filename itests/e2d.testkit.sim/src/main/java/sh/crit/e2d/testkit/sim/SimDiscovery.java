@@ -37,8 +37,7 @@ record SimDiscovery(Simulation sim, int node) implements Discovery {
   @Override
   public Optional<Platform> platform() {
     return sim.group()
-        .filter(g ->
-            g.plan().has(GroupPlan.Support.STATES) && !g.at(node).machine().runsEarlierRelease())
+        .filter(g -> g.plan().has(GroupPlan.Support.STATES))
         .map(g -> new SimPlatform(g, g.at(node), sim.variant()));
   }
 

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -47,7 +46,6 @@ final class SimGossip implements Gossip {
   private NodeInfo self;
   private long number;
   private long deafUntil;
-  private UnaryOperator<NodeInfo> translation = UnaryOperator.identity();
 
   SimGossip(
       World world,
@@ -70,11 +68,6 @@ final class SimGossip implements Gossip {
   /** Takes this long until it listens. */
   void joinLate(long nanos) {
     deafUntil = world.now() + nanos;
-  }
-
-  /** Changes all that it sends and hears. */
-  void translate(UnaryOperator<NodeInfo> how) {
-    translation = how;
   }
 
   private boolean isDeaf() {
@@ -105,12 +98,12 @@ final class SimGossip implements Gossip {
       return;
     }
     number++;
-    NodeInfo word = translation.apply(self);
+    NodeInfo word = self;
     long wordNumber = number;
     for (HostPort address : known) {
       SimGossip to = addresses.at(address);
       if (to != null && to != this) {
-        Runnable delivery = () -> to.hear(wordNumber, to.translation.apply(word));
+        Runnable delivery = () -> to.hear(wordNumber, word);
         network.tell(node, to.node, delivery);
       }
     }

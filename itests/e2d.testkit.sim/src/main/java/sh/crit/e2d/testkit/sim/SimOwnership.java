@@ -62,7 +62,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
 
   @Override
   public StoreStanding turn(Claimant claimant) throws E2dException {
-    if (machine.runsEarlierRelease() || sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
+    if (sim.variant().has(Variant.Flaw.HIDES_RESTORES)) {
       sim.store().holdBack(machine.node(), false);
       return StoreStanding.VACANT;
     }
@@ -89,14 +89,13 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
                 .isPresent();
     String instead = Party.of(machine.diskContent().restoredInstead(), 0, "").cluster();
     Claimant.Past past = me.past().withRestore(restored, restored, instead);
-    if (sim.variant().has(Variant.Flaw.TRUSTS_CLUSTER_IDS)) {
-      past = past.with(Claimant.Mark.OLD_MEMBER);
-    }
     long left =
         machine.diskContent().owner().copy()
             ? history().map(OwnerRecord.History::timeline).orElse(1L)
             : 0;
-    return me.with(past).with(me.party().leaving(left));
+    Claimant.Place place =
+        sim.variant().has(Variant.Flaw.TRUSTS_CLUSTER_IDS) ? Claimant.Place.UNKNOWN : me.place();
+    return new Claimant(me.party().leaving(left), me.role(), me.intent(), place, past);
   }
 
   private void remember(Claimant me, StoreStanding standing) {
@@ -108,7 +107,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
                 r -> standing.finding() == StoreStanding.Finding.NONE && OwnerBookmark.fits(r, me))
             .map(r -> new Bookmark(r, OwnerBookmark.isShared(r, me)))
             .or(before::bookmark)
-            .filter(any -> owns && !machine.runsFirstRelease());
+            .filter(any -> owns);
     machine.diskContent().owner(new Saved(before.content(), before.startedFirst(), copy, bookmark));
     boolean undecided =
         me.role() != Claimant.Role.SERVING
@@ -121,7 +120,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
   public Optional<OwnerRecord> read() throws E2dException {
     requireAnswer();
     read = sim.store().owner(machine.node());
-    return machine.runsFirstRelease() ? read.map(EarlierRelease::asFirstRelease) : read;
+    return read;
   }
 
   @Override
@@ -131,15 +130,6 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
 
   @Override
   public void write(OwnerRecord next) throws E2dException {
-    if (!machine.runsFirstRelease()) {
-      replace(next);
-    } else if (!read.map(EarlierRelease::asFirstRelease)
-        .equals(Optional.of(EarlierRelease.asFirstRelease(next)))) {
-      replace(EarlierRelease.asFirstRelease(next));
-    }
-  }
-
-  private void replace(OwnerRecord next) throws E2dException {
     Optional<OwnerRecord> expected = read;
     scheduler.block();
     requireAnswer();

@@ -192,9 +192,7 @@ public final class Simulation {
     DecisionMaker decisionMaker = variant.decisionMakers().apply(node);
     Decision[] last = new Decision[1];
     return (spec, seen, memory, now) -> {
-      boolean earlier = allMachines.get(node).runsEarlierRelease();
-      Decision d =
-          decisionMaker.decide(earlier ? EarlierRelease.limit(spec) : spec, seen, memory, now);
+      Decision d = decisionMaker.decide(spec, seen, memory, now);
       if (last[0] == null || !isSameDecision(last[0], d)) {
         String mind = d.situation().number() + " " + d.status() + ", " + d.reason() + stepOf(d);
         world.note("n%d thinks: %s %s", node + 1, mind, d.waitingFor());

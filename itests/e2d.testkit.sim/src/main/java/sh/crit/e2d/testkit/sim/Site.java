@@ -161,10 +161,8 @@ final class Site {
         > machines.size();
   }
 
-  /** A member with 1.0.0 never stops its etcd, which has no quorum without the others. */
   boolean waitsForOrder() {
     return machines.stream()
-        .filter(m -> !m.runsFirstRelease())
         .allMatch(m ->
             m.snapshot()
                 .filter(s -> s.decision().reason().equals(SuccessorSigns.OWNER_LIVES))

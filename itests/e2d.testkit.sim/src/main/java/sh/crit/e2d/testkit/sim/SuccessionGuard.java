@@ -80,14 +80,9 @@ final class SuccessionGuard {
             "replaced data still serves beside its successor");
   }
 
-  /**
-   * Whether the site serves replaced data, and has to find that out. A member with 1.0.0 does not
-   * take part in that.
-   */
+  /** Whether the site serves replaced data, and has to find that out. */
   boolean mustStop() {
-    return replacedBy.isPresent()
-        && site.serves()
-        && site.machines().stream().noneMatch(Machine::runsFirstRelease);
+    return replacedBy.isPresent() && site.serves();
   }
 
   boolean hasStopped() {

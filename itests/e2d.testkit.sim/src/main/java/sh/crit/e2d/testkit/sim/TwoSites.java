@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  * Plays two sites with one store, which are switched on and off and lose their data at random
  * moments. Odd seeds also cut them off from the store, and damage the record of its owner. Two
  * seeds of seven play {@link Forks} instead, and one plays {@link PowerOutages}. Any schedule may
- * have wrong clocks, slow listings and a member with 1.0.0.
+ * have wrong clocks and slow listings.
  */
 public final class TwoSites {
   private static final long SECOND = 1_000_000_000L;
@@ -77,8 +77,9 @@ public final class TwoSites {
     if (sim.world().chance(0.2)) {
       sim.store().listingTime(sim.world().between(0, 50 * SECOND));
     }
-    if (sim.plan().size() > 1 && !resumes() && sim.world().chance(0.3)) {
-      sim.machine(2).runFirstRelease();
+    if (sim.plan().size() > 1 && !resumes()) {
+      // The draw keeps the seeds in TwoSitesSimTest on their schedules.
+      sim.world().chance(0.3);
     }
   }
 

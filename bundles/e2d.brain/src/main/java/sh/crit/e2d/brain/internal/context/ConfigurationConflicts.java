@@ -5,7 +5,7 @@ import java.util.Optional;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
-/** Conflicts between this node's configuration and another's (situation 19). */
+/** Conflicts between this node's configuration or version and another's (situation 19). */
 public final class ConfigurationConflicts {
   private ConfigurationConflicts() {}
 
@@ -49,6 +49,13 @@ public final class ConfigurationConflicts {
 
   /** All conflicts with nodes heard lately. */
   public static List<String> all(RuleContext context) {
-    return context.present().stream().flatMap(p -> between(context, p).stream()).toList();
+    return context.present().stream()
+        .flatMap(p -> between(context, p).or(p::versionConflict).stream())
+        .toList();
+  }
+
+  /** Whether a node of this cluster is too old to bootstrap, restore or recover with. */
+  public static boolean hasOutdatedPeer(RuleContext context) {
+    return context.clusterPeers().stream().anyMatch(p -> p.versionConflict().isPresent());
   }
 }

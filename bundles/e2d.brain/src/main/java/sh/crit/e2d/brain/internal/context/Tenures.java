@@ -23,7 +23,7 @@ public final class Tenures {
     return context.platform().tenure(context.self().gossip());
   }
 
-  /** A node of an earlier version behaves as if it stayed. */
+  /** A node that tells nothing of its machine stays. */
   public static Tenure of(NodeInfo node) {
     return node.machine().map(MachineInfo::tenure).orElse(Tenure.STAYING);
   }
@@ -57,7 +57,7 @@ public final class Tenures {
 
   /**
    * How many voters the cluster may have now. A cluster of one has to take its next member in
-   * before the present one can leave. An earlier version would remove that newcomer again.
+   * before the present one can leave.
    */
   public static long seats(RuleContext context, ClusterReading cluster) {
     boolean handsOver =
@@ -74,9 +74,7 @@ public final class Tenures {
         ? givesUpSeat(context, context.state().stance(), own(context))
         : context
             .nodeOf(member)
-            .filter(p ->
-                p.machine().isPresent()
-                    && givesUpSeat(context, p.stance().orElse(Stance.ACTIVE), of(p)))
+            .filter(p -> givesUpSeat(context, p.stance().orElse(Stance.ACTIVE), of(p)))
             .isPresent();
   }
 

@@ -76,18 +76,6 @@ public final class BackupChoice {
         : InPlaceRestore.decidedOrder(context);
   }
 
-  /**
-   * The time for which leases in the backup are expired. A founder whose version does not know it
-   * would drop it from the ballot and never agree.
-   */
-  static long time(RuleContext context, String backup, List<Ballot.Founder> founders) {
-    boolean understood =
-        context.clusterPeers().stream()
-            .filter(p -> founders.contains(new Ballot.Founder(p.name(), p.peerUrl())))
-            .allMatch(p -> p.backup().isPresent());
-    return !backup.isEmpty() && understood ? context.seen().wallMillis() : 0;
-  }
-
   /** Whether a proposal matches what this node knows. */
   static boolean isAcceptable(RuleContext context, Ballot ballot) {
     Optional<Rewind> ordered = ordered(context);
@@ -100,26 +88,9 @@ public final class BackupChoice {
     return !DoubtedStates.isPassedOver(context, ballot.backup()) && isAsGoodAsOwn(context, ballot);
   }
 
-  /**
-   * Whether the backups that this node can read are no better than the proposed one. A proposer of
-   * an earlier version does not announce what it chose from, and may know that a newer backup is
-   * damaged. But if data was moved aside for a certain backup, only that one is accepted.
-   */
+  /** Whether the backups that this node can read are no better than the proposed one. */
   private static boolean isAsGoodAsOwn(RuleContext context, Ballot ballot) {
     Optional<Offer> own = KnownBackups.ownBest(context);
-    boolean blindly =
-        context.clusterPeers().stream()
-            .filter(p -> proposal(p).anyMatch(ballot::isSame))
-            .anyMatch(p -> p.backup().isEmpty());
-    if (blindly) {
-      return own.isPresent()
-          && context
-              .memory()
-              .restoreProgress()
-              .proven()
-              .filter(p -> !p.id().equals(ballot.backup()))
-              .isEmpty();
-    }
     return KnownBackups.all(context).stream()
         .filter(o -> o.id().equals(ballot.backup()))
         .anyMatch(proposed ->

@@ -14,8 +14,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 /**
  * States that only the operator may choose, such as the newest keys with former users. A node
  * announces such a state like any other, and adds that it waits. If that is the best one, all nodes
- * wait, also for a state of the same backup that an earlier version offers without doubts. The
- * operator's choice on any one node then outranks all offers.
+ * wait, also for a state of the same backup that another node offers without doubts. The operator's
+ * choice on any one node then outranks all offers.
  */
 public final class DoubtedStates {
   private DoubtedStates() {}

@@ -290,7 +290,7 @@ public final class Founding {
             list,
             backup,
             BackupChoice.instead(context),
-            BackupChoice.time(context, backup, list),
+            backup.isEmpty() ? 0 : context.seen().wallMillis(),
             RestoreTerms.NONE);
     if (!keepsPromises(context, next)) {
       return builder.wait(

@@ -11,6 +11,7 @@ import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.RestoreProgress;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
@@ -140,7 +141,7 @@ public final class InPlaceRestore {
         .map(p -> p.rewind().get())
         .filter(r -> !r.decided() && holds(context.data(), r))
         .filter(r -> r.concerns(context.self().peerUrl()))
-        .filter(r -> context.etcd().running())
+        .filter(r -> context.etcd().running() && !ConfigurationConflicts.hasOutdatedPeer(context))
         .findFirst()
         .map(r -> standBy(new DecisionBuilder(context, Situation.RESTORE_ORDERED), r));
   }

@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * The backups that can be restored: those that this node can read, and those that its peers
- * announce. Peers of an earlier version announce none.
+ * announce. Peers whose etcd runs announce none.
  */
 public final class KnownBackups {
   /**
@@ -107,10 +107,7 @@ public final class KnownBackups {
     return allTell && all(context).stream().noneMatch(o -> o.id().equals(backup));
   }
 
-  /**
-   * The founders that cannot read a backup from their own store. Those of earlier versions do not
-   * tell.
-   */
+  /** The founders that cannot read a backup from their own store. */
   static List<String> withoutAccess(
       RuleContext context, String backup, List<Ballot.Founder> founders) {
     Map<String, BackupState> told = new TreeMap<>();

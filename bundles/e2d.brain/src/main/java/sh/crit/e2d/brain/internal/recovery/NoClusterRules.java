@@ -40,7 +40,10 @@ public final class NoClusterRules {
 
   public static Decision decide(RuleContext context) {
     boolean removed = NonFounders.isRemoved(context, context.state().removedBy());
-    Optional<Decision> agreed = wasRemoved(context) ? Optional.empty() : completeAgreement(context);
+    Optional<Decision> agreed =
+        wasRemoved(context) || ConfigurationConflicts.hasOutdatedPeer(context)
+            ? Optional.empty()
+            : completeAgreement(context);
     if (agreed.isPresent()) {
       return agreed.get();
     }

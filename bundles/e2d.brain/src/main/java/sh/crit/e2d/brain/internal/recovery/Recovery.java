@@ -136,7 +136,7 @@ public final class Recovery {
             .allMatch(context.goneMachines()::has);
   }
 
-  /** Whether a present node has {@code cluster.keepVolumes}, or is too old to report that key. */
+  /** Whether a present node has {@code cluster.keepVolumes}, or does not report that key. */
   private static boolean mayKeepVolumes(RuleContext context) {
     return context.spec().keepsVolume()
         || context.clusterPeers().stream()

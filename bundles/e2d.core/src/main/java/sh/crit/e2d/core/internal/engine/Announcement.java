@@ -92,7 +92,7 @@ final class Announcement {
                 .rejecting(rejected));
   }
 
-  /** Earlier versions know of no choice, and would insist on the state that was not chosen. */
+  /** The state that the operator has not chosen is announced as rejected, also by 1.1.0. */
   private static Optional<String> passedOver(BackupState store) {
     return store
         .choice()

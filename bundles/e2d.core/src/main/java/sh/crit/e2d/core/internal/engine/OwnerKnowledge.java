@@ -207,9 +207,6 @@ record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
     if (nodes.isAnyOther(State.COPY)) {
       marks.add(Mark.COPY);
     }
-    if (nodes.others().anyMatch(node -> node.owner().isEmpty())) {
-      marks.add(Mark.OLD_MEMBER);
-    }
     if (unlisted) {
       marks.add(Mark.UNLISTED);
     }

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
@@ -18,8 +17,6 @@ import sh.crit.e2d.brain.Placements;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 
 /**
@@ -51,7 +48,7 @@ final class PlatformPoller {
   private MachineNotice announced = MachineNotice.NONE;
   private boolean asked;
   private boolean askedForNotice;
-  private List<String> nodes = List.of();
+  private Set<String> knownOwners = Set.of();
   private Optional<CompletableFuture<Boolean>> shutdown = Optional.empty();
   private long shutdownNanos;
 
@@ -181,7 +178,7 @@ final class PlatformPoller {
             && !turnover.holds(Turnover.Condition.NOTICE)
             && report().lists(self);
     Set<String> owners = ownerMachines(at.seen());
-    refreshForNews(at.seen(), owners);
+    refreshForNews(owners);
     Optional<String> ownId = own.filter(any -> shutdown.isPresent()).map(CloudMachine::id);
     pollMachines(
         settled || !tells(),
@@ -243,16 +240,12 @@ final class PlatformPoller {
         .orElse(Set.of());
   }
 
-  /** Nodes of earlier versions do not tell their machines. */
-  private void refreshForNews(Observation seen, Set<String> owners) {
-    Stream<String> earlier =
-        seen.peers().sightings().stream()
-            .map(PeerSighting::info)
-            .filter(p -> p.machine().isEmpty())
-            .map(NodeInfo::instance);
-    List<String> wanted = Stream.concat(earlier, owners.stream()).toList();
-    if (!nodes.containsAll(wanted)) {
-      nodes = wanted;
+  /**
+   * Lists the machines again when the store names an owner's machine that it has not named before.
+   */
+  private void refreshForNews(Set<String> owners) {
+    if (!knownOwners.containsAll(owners)) {
+      knownOwners = owners;
       machines.refresh();
     }
   }

@@ -100,7 +100,7 @@ final class DefragOrder implements AutoCloseable {
     }
     Reply reply = control.reply(control.ask(node.get(), TOPIC, CHECK, CHECK_TIMEOUT), () -> {});
     return reply.outcome() == Outcome.UNKNOWN
-        ? Optional.of("an earlier version of e2d runs there")
+        ? Optional.of("e2d is not ready for it there")
         : Optional.of(text(member, reply)).filter(why -> !why.isEmpty());
   }
 

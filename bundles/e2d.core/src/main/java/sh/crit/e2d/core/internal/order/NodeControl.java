@@ -248,6 +248,15 @@ final class NodeControl {
     }
   }
 
+  /** Refuses a restore or a recovery together with a node that is older than 1.1.0. */
+  static void requireSupportedVersions(List<NodeInfo> nodes) throws E2dException {
+    Optional<String> conflict =
+        nodes.stream().flatMap(node -> node.versionConflict().stream()).findFirst();
+    if (conflict.isPresent()) {
+      throw refused(conflict.get());
+    }
+  }
+
   private String howToJoin(Observation seen) {
     if (seen.state().stance() != Stance.ACTIVE) {
       return "use e2d resume to let this node participate again";

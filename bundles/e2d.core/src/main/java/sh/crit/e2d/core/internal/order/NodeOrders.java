@@ -128,14 +128,13 @@ final class NodeOrders {
         cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
   }
 
-  /** The only voter leaves after a spare has joined. An earlier version would not join it. */
+  /** The only voter leaves after a spare has joined. */
   private PreparedOrder handOver(CurrentCluster cluster, Member own) throws E2dException {
     ClusterSpec spec = control.config().spec();
     if (spec.requiredClusterSize() > 1
-        || Brain.spares(spec, control.seen(), control.nanos()).stream()
-            .noneMatch(p -> p.machine().isPresent())) {
+        || Brain.spares(spec, control.seen(), control.nanos()).isEmpty()) {
       throw NodeControl.refused(
-          "this is the last voter; use bin/stop to stop it and keep its data, or first start another node with this version of e2d, which can take over");
+          "this is the last voter; use bin/stop to stop it and keep its data, or first start another node, which can take over");
     }
     List<String> effects =
         List.of(

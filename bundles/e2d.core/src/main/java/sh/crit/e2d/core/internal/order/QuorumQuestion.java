@@ -39,7 +39,7 @@ record QuorumQuestion(NodeControl control) {
           throw NodeControl.refused(
               "the cluster has a quorum: a member has answered through the backup store. This node is cut off, and a recovery would cause a split brain. Repair the network; if this node is a clone, give it another snapshot.file");
       case FREE ->
-          "no member with a quorum has answered through the backup store; members that do not reach this store or run e2d 1.0.0 cannot answer";
+          "no member with a quorum has answered through the backup store; members that do not reach this store cannot answer";
       case ASKING -> unasked("the store is too slow");
       default -> unasked("this cluster does not own the store");
     };

@@ -39,6 +39,7 @@ final class RecoverOrder {
     }
     Observation seen = control.seenWithData();
     control.requireNoCluster(seen);
+    NodeControl.requireSupportedVersions(control.present());
     if (seen.state().stance() == Stance.PAUSED && seen.etcd().running()) {
       throw NodeControl.refused(
           "this node is paused, so it would not start etcd again if the recovery were refused; use"

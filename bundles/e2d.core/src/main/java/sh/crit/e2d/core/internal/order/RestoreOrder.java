@@ -65,6 +65,7 @@ final class RestoreOrder {
       return release.get();
     }
     CurrentCluster cluster = control.cluster();
+    NodeControl.requireSupportedVersions(control.present());
     requireWhole(cluster);
     Restorer.Known backup = restorer.find(id);
     return PreparedOrder.of(

@@ -105,7 +105,7 @@ final class RolloutSurvey implements AutoCloseable {
     }
   }
 
-  /** A node that is asked counts only if it replies. An earlier version cannot tell its links. */
+  /** A node that is asked counts only if it replies. One that is starting cannot tell its links. */
   private Map<String, Rollout.Peer> peers(Set<String> asked) throws E2dException {
     List<NodeInfo> present = control.present();
     Map<NodeInfo, CompletableFuture<Reply>> replies = new HashMap<>();

@@ -3,8 +3,6 @@ package sh.crit.e2d.core.internal.state;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -17,7 +15,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Keeps the memory in a file with one value per line, which exists only while a store is
- * configured. 1.0.0 reads and writes only the first five lines.
+ * configured. A file of 1.0.0 has only the first five lines.
  */
 public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
   private static final Logger LOG = LoggerFactory.getLogger(FileOwnerMemory.class);
@@ -75,8 +73,6 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
                   Long.toString(content.coldStartMillis()),
                   ""));
         }
-        // 1.0.0 takes a recent date for the store's consent to a start.
-        Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
       }
       if (!startedFirst) {
         Files.deleteIfExists(files.etcdFirst());

@@ -177,6 +177,14 @@ class RecoverOrderTest {
   }
 
   @Test
+  void refusesBesideANodeOlderThanThePreviousRelease() {
+    bench.heardOwner = Optional.empty();
+    bench.heard("n2", 2, LATELY, false, data(2, 3, 90));
+
+    assertTrue(refusal().contains("n2 at 10.0.0.2:7980 runs an e2d older than 1.1.0"));
+  }
+
+  @Test
   void ignoresEarlierInstancesOfThisNode() throws Exception {
     bench.heard("n1", 1, LATELY, true, data(1, 0, 99));
 

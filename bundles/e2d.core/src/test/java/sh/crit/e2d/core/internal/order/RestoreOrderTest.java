@@ -102,6 +102,14 @@ class RestoreOrderTest {
     assertTrue(plan.contains("the cluster is restored from backup b7"), plan);
   }
 
+  @Test
+  void refusesBesideANodeOlderThanThePreviousRelease() {
+    bench.heardOwner = Optional.empty();
+    othersAreHeard();
+
+    assertTrue(refusal().contains("upgrade all nodes to 1.1.0 first"));
+  }
+
   /** A paused node would not stop its etcd for a restore. */
   @Test
   void requiresAllMembersToBeActive() {

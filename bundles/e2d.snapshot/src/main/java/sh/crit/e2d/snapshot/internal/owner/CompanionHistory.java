@@ -51,7 +51,7 @@ public final class CompanionHistory implements HistoryWitness {
    * @param continued the last timeline that it has continued
    * @param left the timeline of its own ID that it does not continue; or empty
    * @param leftAt its last revision since, until it reached that of the timeline
-   * @param leftTerm its term at that revision, which only 1.0.0 reads
+   * @param leftTerm its term at that revision; stored, but not used
    * @param members those with which it has continued, without those that it had when it left
    * @param leftHead the last backup of that timeline then; null if there is none, or from 1.0.0
    */

@@ -71,7 +71,9 @@ public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points poin
     return notes;
   }
 
-  /** Whether the highest timeline may have been begun by an earlier e2d, which asks nobody. */
+  /**
+   * Whether the highest timeline may have been begun by a build before 1.0.0, which asked nobody.
+   */
   public boolean isUnclaimed(Catalog catalog, Listing listing) throws E2dException {
     Optional<OwnerRecord> stored = new OwnerObject(chunks).read(catalog);
     return listing
