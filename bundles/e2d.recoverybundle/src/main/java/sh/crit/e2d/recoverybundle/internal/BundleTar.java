@@ -7,17 +7,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarUtils;
-import org.apache.commons.compress.archivers.zip.ZipEncoding;
 import sh.crit.e2d.api.error.E2dException;
 
-/** The tar archive in a bundle: regular files, for their owner alone, with one header each. */
+/** The tar archive in a bundle: regular files, for their owner alone. */
 final class BundleTar {
   private static final int OWNER_ONLY = 0600;
 
@@ -27,47 +24,16 @@ final class BundleTar {
   static TarArchiveOutputStream writer(OutputStream out) {
     TarArchiveOutputStream tar = new TarArchiveOutputStream(out, US_ASCII.name());
     tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
+    tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
     return tar;
   }
 
-  static TarArchiveEntry file(String name, long size, Instant time) throws IOException {
-    int cut = name.length() >= TarConstants.NAMELEN ? name.lastIndexOf('/') : -1;
-    if (name.length() - cut - 1 >= TarConstants.NAMELEN || cut > TarConstants.PREFIXLEN) {
-      throw new IOException("the name " + name + " is too long");
-    }
-    TarArchiveEntry entry =
-        cut < 0
-            ? new TarArchiveEntry(name)
-            : new PrefixedEntry(name.substring(0, cut), name.substring(cut + 1));
+  static TarArchiveEntry file(String name, long size, Instant time) {
+    TarArchiveEntry entry = new TarArchiveEntry(name);
     entry.setSize(size);
     entry.setMode(OWNER_ONLY);
     entry.setModTime(FileTime.from(time));
     return entry;
-  }
-
-  /**
-   * Has its directory in the field "prefix", which the library reads but does not write. It would
-   * add a header for a long name, and earlier versions of e2d refuse a bundle with such a header.
-   */
-  private static final class PrefixedEntry extends TarArchiveEntry {
-    private static final int PREFIX_OFFSET = 345;
-
-    private final String prefix;
-
-    PrefixedEntry(String prefix, String name) {
-      super(name);
-      this.prefix = prefix;
-    }
-
-    @Override
-    public void writeEntryHeader(byte[] header, ZipEncoding encoding, boolean starMode)
-        throws IOException {
-      super.writeEntryHeader(header, encoding, starMode);
-      TarUtils.formatNameBytes(prefix, header, PREFIX_OFFSET, PREFIXLEN, encoding);
-      Arrays.fill(header, CHKSUM_OFFSET, CHKSUM_OFFSET + CHKSUMLEN, (byte) ' ');
-      TarUtils.formatCheckSumOctalBytes(
-          TarUtils.computeCheckSum(header), header, CHKSUM_OFFSET, CHKSUMLEN);
-    }
   }
 
   /** Reads an archive. By itself the library ignores checksums, and does not miss the end. */

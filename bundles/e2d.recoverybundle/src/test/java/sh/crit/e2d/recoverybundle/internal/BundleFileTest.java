@@ -25,7 +25,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.tar.TarUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -195,16 +198,33 @@ class BundleFileTest {
     tar.closeArchiveEntry();
   }
 
-  /** Earlier versions write and read only this form. */
   @Test
-  void aLongNameIsSplitWithinOneHeader() throws Exception {
-    String folder = "backup/" + "d".repeat(100);
-    ByteArrayOutputStream header = new ByteArrayOutputStream();
-    entry(header, folder + "/file", "");
+  void aLongNameIsReadBack() throws Exception {
+    String name = "backup/" + "d".repeat(100) + "/file";
+    ByteArrayOutputStream tar = new ByteArrayOutputStream();
+    entry(tar, name, "");
 
-    assertEquals(512, header.size());
-    assertTrue(header.toString(UTF_8).startsWith("file\0"));
-    assertTrue(header.toString(UTF_8).startsWith(folder + "\0", 345));
+    TarArchiveEntry read = firstEntry(tar.toByteArray());
+    assertEquals(name, read.getName());
+    assertEquals(TarConstants.LF_NORMAL, read.getLinkFlag());
+  }
+
+  /** Releases up to 1.1.0 write this form. */
+  @Test
+  void aLongNameMayBeSplitWithinOneHeader() throws Exception {
+    String folder = "backup/" + "d".repeat(100);
+    ByteArrayOutputStream tar = new ByteArrayOutputStream();
+    entry(tar, "file", "");
+    byte[] header = tar.toByteArray();
+    System.arraycopy(folder.getBytes(UTF_8), 0, header, 345, folder.length());
+    Arrays.fill(header, 148, 156, (byte) ' ');
+    TarUtils.formatCheckSumOctalBytes(TarUtils.computeCheckSum(header), header, 148, 8);
+
+    assertEquals(folder + "/file", firstEntry(header).getName());
+  }
+
+  private static TarArchiveEntry firstEntry(byte[] tar) throws Exception {
+    return new BundleTar.Entries(new ByteArrayInputStream(tar)).next("").orElseThrow();
   }
 
   @Test
