@@ -213,7 +213,7 @@ final class WritingParts {
 
   private MergeRounds merging(Recorder of) {
     ChunkMerger merger = new ChunkMerger(store.chains, store.chunks, timing);
-    return new MergeRounds(known, merger, member, of.reach()::stored, duty::leads, store.traffic);
+    return new MergeRounds(known, merger, member, of.reach()::stored, duty::leads);
   }
 
   void close() {

@@ -124,14 +124,14 @@ public record BackupObjectNames(String newest) {
   }
 
   /**
-   * The object that marks a store as an incomplete rescue. Its suffix makes e2d 1.0.0 warn too, and
-   * keeps it from taking the store for empty.
+   * The object that marks a store as an incomplete rescue. Its suffix keeps the store from counting
+   * as empty.
    */
   public String rescueMarker() {
     return folder() + "incomplete-rescue" + UNREAD;
   }
 
-  /** The folder of the control plane files, ending in a slash. e2d 1.0.0 never lists it. */
+  /** The folder of the control plane files, ending in a slash. */
   public String files() {
     return newest + ".files/";
   }
@@ -193,11 +193,6 @@ public record BackupObjectNames(String newest) {
     return changes(place.base())
         + String.format("%08d-%019d", place.number(), place.from())
         + (place.isMerged() ? String.format("-%08d.merged", place.last()) : ".delta");
-  }
-
-  /** The object that earlier versions of e2d take for the first chunk, and at which they wait. */
-  public String barrier(String base) {
-    return chunk(new Place(base, 1, 0, 1));
   }
 
   /** The place of a chunk with this name; empty for another object. */

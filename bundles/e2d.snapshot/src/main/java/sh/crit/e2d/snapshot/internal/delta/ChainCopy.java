@@ -50,10 +50,6 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
     chain.broken().ifPresent(why -> progress.accept(why.getMessage()));
     Chain present = new Chains(chunks).follow(there, base);
     requireSame(from, chain, there, present);
-    if (chain.length() > chain.chunks().size()
-        || from.store().find(from.names().barrier(original.id())).isPresent()) {
-      ChainBarrier.ensure(there, base.id());
-    }
     long common = present.length();
     for (Chunk chunk : chain.chunks()) {
       if (chunk.place().last() > common) {

@@ -30,14 +30,13 @@ public final class ChainFolder {
           .thenComparingLong(chunk -> -chunk.place().last());
 
   private final List<Listed> all;
-  private final Optional<StoredObject> barrier;
 
   /** A chunk that has not been read. */
   record Listed(Place place, StoredObject object) {}
 
   private ChainFolder(List<Listed> objects) {
+    // Releases up to 1.1.0 write a barrier, which is named like a chunk that begins at revision 0.
     all = objects.stream().filter(o -> o.place().from() > 0).sorted(ORDER).toList();
-    barrier = objects.stream().filter(o -> o.place().from() == 0).map(Listed::object).findAny();
   }
 
   public static ChainFolder list(Catalog catalog, String base) throws E2dException {
@@ -93,11 +92,6 @@ public final class ChainFolder {
 
   List<Listed> all() {
     return all;
-  }
-
-  /** See {@link ChainBarrier}. */
-  Optional<StoredObject> barrier() {
-    return barrier;
   }
 
   /** Returns the fewest objects that hold all changes, in order. These are what a restore reads. */

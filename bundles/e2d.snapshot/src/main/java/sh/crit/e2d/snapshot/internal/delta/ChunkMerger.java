@@ -106,7 +106,7 @@ public final class ChunkMerger {
     boolean quiet = folder.last().stream().allMatch(last -> isOlder(AGE, last.object()));
     try {
       boolean skipped = !base.equals(newest) && isTidy(folder);
-      return (skipped || !merge(catalog, folder, base, newest)) && quiet;
+      return (skipped || !merge(catalog, folder, base)) && quiet;
     } catch (E2dException e) {
       if (Failures.isDamage(e)) {
         // A source may have decayed since it was checked. Then the recorder must learn of it.
@@ -132,8 +132,7 @@ public final class ChunkMerger {
   }
 
   /** Returns whether there was anything to do. */
-  private boolean merge(Catalog catalog, ChainFolder folder, Entry base, Entry newest)
-      throws E2dException {
+  private boolean merge(Catalog catalog, ChainFolder folder, Entry base) throws E2dException {
     Map<String, ChainFolder.Listed> listed =
         folder.all().stream()
             .collect(Collectors.toMap(chunk -> chunk.object().name(), chunk -> chunk));
@@ -150,14 +149,6 @@ public final class ChunkMerger {
             .toList();
     if (groups.isEmpty() && unfinished.isEmpty()) {
       return false;
-    }
-    ChainBarrier.ensure(catalog, newest.id());
-    if (!base.equals(newest)) {
-      ChainBarrier.ensure(catalog, base.id());
-    }
-    // A listing that has missed the barrier must end before the first original goes.
-    if (folder.barrier().filter(barrier -> isOlder(INTERVAL.dividedBy(2), barrier)).isEmpty()) {
-      return true;
     }
     for (int i = 0; i < unfinished.size() && refusal.isEmpty(); i++) {
       replace(catalog, folder, unfinished.get(i));

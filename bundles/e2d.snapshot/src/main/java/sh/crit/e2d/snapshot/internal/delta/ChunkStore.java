@@ -94,8 +94,8 @@ public record ChunkStore(
   }
 
   /**
-   * Opens the layers around a chunk. Earlier versions of e2d take a chunk without gzip for damaged,
-   * so gzip of level 0 wraps what it is not to compress. They do not open a padded chunk at all.
+   * Opens the layers around a chunk. The stored format has gzip around every chunk that is not
+   * padded, so gzip of level 0 wraps what it is not to compress.
    */
   private FinishingOutputStream pack(String url, Entry base, boolean full, OutputStream upload)
       throws IOException, E2dException {

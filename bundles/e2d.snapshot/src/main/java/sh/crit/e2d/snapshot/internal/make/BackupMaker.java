@@ -356,7 +356,7 @@ public final class BackupMaker {
       majority.requireUncontradicted(memberId);
       Entry entry =
           written.with(new Entry.Agreement(memberId, agreed, "")).verifiedAt(clock.instant());
-      writer.add(catalog, entry);
+      catalog.add(entry);
       if (first) {
         majority.compareLater(entry);
       } else if (agreed.isEmpty()) {

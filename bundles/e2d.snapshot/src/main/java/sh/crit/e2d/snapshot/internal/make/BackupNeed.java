@@ -32,9 +32,6 @@ import sh.crit.e2d.spi.storage.Store;
 final class BackupNeed {
   private static final Logger LOG = LoggerFactory.getLogger(BackupNeed.class);
 
-  /** An earlier e2d takes the store from a cluster that has made no backup for a day. */
-  private static final Duration LIFE = Duration.ofHours(12);
-
   /** A backup from further in the future was made by a wrong clock. */
   private static final Duration CLOCKS = Duration.ofMinutes(10);
 
@@ -108,9 +105,7 @@ final class BackupNeed {
     if (backup.origin().hasOtherEtcd(now.etcdVersion())) {
       return Optional.of(BackupCause.ETCD_UPGRADED);
     }
-    return showsLife(listing, backup)
-        ? Optional.of(BackupCause.SIGN_OF_LIFE)
-        : backup.newerVersion().map(any -> BackupCause.UNREADABLE);
+    return backup.newerVersion().map(any -> BackupCause.UNREADABLE);
   }
 
   private boolean hasWrongTime(Listing listing, Chain chain) {
@@ -132,13 +127,6 @@ final class BackupNeed {
     } catch (IOException e) {
       throw Failures.ofStore("snapshot.make", store.url(backup.object()), "cannot be read", e);
     }
-  }
-
-  /** Whether a backup is only needed to show other clusters that this one still exists. */
-  private boolean showsLife(Listing before, Entry own) {
-    return own.time().isBefore(clock.instant().minus(LIFE))
-        && before.entries().stream()
-            .anyMatch(e -> e.origin().timeline().diverged() && !e.sameCluster(own));
   }
 
   private boolean lacksChanges(Chain chain, Origin now) {

@@ -9,7 +9,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
-import sh.crit.e2d.snapshot.internal.delta.ChainBarrier;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
@@ -37,13 +36,6 @@ record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder ba
 
   String object(Catalog catalog, String id) {
     return catalog.names().folder() + id + suffix(form);
-  }
-
-  void add(Catalog catalog, Entry entry) throws E2dException {
-    if (!settings.keepChanges().isZero()) {
-      ChainBarrier.inherit(catalog, entry);
-    }
-    catalog.add(entry);
   }
 
   Report upload(

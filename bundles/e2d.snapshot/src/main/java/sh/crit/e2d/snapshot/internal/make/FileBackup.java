@@ -98,7 +98,7 @@ public record FileBackup(
       Entry written = Entry.of(id, object, clock.instant(), origin, report);
       reader().verify(catalog.store(), written, FileBackup::log);
       Entry.Agreement alone = new Entry.Agreement(member.applied().memberId(), Set.of(), "");
-      writer.add(catalog, written.with(alone).verifiedAt(clock.instant()));
+      catalog.add(written.with(alone).verifiedAt(clock.instant()));
       LOG.info("backup {}: revision {}, from the member's files, verified", id, origin.revision());
     } catch (E2dException e) {
       catalog.giveUp(id, object);

@@ -1,7 +1,6 @@
 package sh.crit.e2d.snapshot.internal.retention;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -11,7 +10,6 @@ import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;
-import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 
 /**
@@ -19,17 +17,13 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
  * thread at a time.
  */
 public final class MergeRounds implements Schedule.Work {
-  /** A restart or an upgrade of a node is no reason for a warning. */
-  private static final int QUIET_ROUNDS = 60;
 
   private final KnownStore known;
   private final ChunkMerger merger;
   private final OwnMember member;
   private final LongSupplier recorded;
   private final BooleanSupplier leads;
-  private final ClusterTraffic nodes;
   private long settledAt = -1;
-  private int roundsWaited;
 
   /**
    * @param recorded the last revision that this node has stored
@@ -39,14 +33,12 @@ public final class MergeRounds implements Schedule.Work {
       ChunkMerger merger,
       OwnMember member,
       LongSupplier recorded,
-      BooleanSupplier leads,
-      ClusterTraffic nodes) {
+      BooleanSupplier leads) {
     this.known = known;
     this.merger = merger;
     this.member = member;
     this.recorded = recorded;
     this.leads = leads;
-    this.nodes = nodes;
   }
 
   public Schedule.Job job() {
@@ -62,29 +54,15 @@ public final class MergeRounds implements Schedule.Work {
   /** A node that no longer merges cannot tell when a problem ends. */
   private void planned(Optional<Instant> next) {
     if (next.isEmpty()) {
-      roundsWaited = 0;
+
       known.status().tried(Topic.MERGING, "");
     }
-  }
-
-  /**
-   * Whether a node may be unable to restore merged chunks. Every version that tells its traffic
-   * reads them.
-   */
-  private boolean waitsForNodes() {
-    List<String> silent = nodes.silent();
-    roundsWaited = silent.isEmpty() ? 0 : roundsWaited + 1;
-    if (roundsWaited > QUIET_ROUNDS) {
-      String why = "they are not merged while these nodes are down or run an earlier e2d: ";
-      known.status().tried(Topic.MERGING, why + String.join(", ", silent));
-    }
-    return !silent.isEmpty();
   }
 
   @Override
   public void run() throws E2dException {
     long revision = recorded.getAsLong();
-    if (revision == 0 || revision == settledAt || waitsForNodes()) {
+    if (revision == 0 || revision == settledAt) {
       return;
     }
     long cluster = member.status().clusterId();

@@ -25,7 +25,6 @@ public enum BackupCause {
   MEMBER_LEFT(Urgency.AT_CHECK, "a member that may have recorded changes has left"),
   USERS_CHANGED(Urgency.AT_CHECK, "the last backup may have outdated users or roles"),
   WRONG_CLOCK(Urgency.AT_CHECK, "the last state was stored by a clock that was ahead"),
-  SIGN_OF_LIFE(Urgency.AT_CHECK, "an earlier e2d version could consider this cluster lost"),
   UNREADABLE(Urgency.AT_CHECK, "this node cannot read the last backup");
 
   enum Urgency {

@@ -48,11 +48,6 @@ public final class ClusterTraffic {
     return Gsons.COMPACT.toJson(own.lastDay());
   }
 
-  /** Asks the other nodes, and returns the names of those that give no answer. */
-  public List<String> silent() {
-    return total().missing();
-  }
-
   /** Asks the other nodes, and waits for them. */
   BackupOutlook.Traffic total() {
     Map<String, String> answers = new TreeMap<>(others.get());

@@ -29,7 +29,7 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
     boolean backup = folder.names().idOfObject(name).isPresent();
-    // A barrier has the name of a chunk, but no revision.
+    // A barrier of 1.1.0 or older has the name of a chunk, but no revision.
     boolean changes = folder.names().place(name).filter(at -> at.from() > 0).isPresent();
     boolean files = name.startsWith(folder.names().files());
     Optional<DiskReserve> reserve =

@@ -115,23 +115,14 @@ class AutoBackupsTest {
   }
 
   @Test
-  void nothingIsMergedUntilEveryNodeIsKnownToReadIt() throws Exception {
+  void chunksAreMergedAlsoWhileANodeIsDown() throws Exception {
     world.keepChanges = Duration.ofDays(7);
     lead();
     var traffic = machine.node().traffic();
     traffic.include(() -> Map.of("n2", traffic.answer(), "n3", ""));
     write(15);
-    assertEquals(List.of(), machine.node().warnings());
-    pass(60);
-    expectWarning("run an earlier e2d: n3");
-    String barrier = "-0000000000000000000.delta";
-    assertFalse(chunks().toString().contains(barrier));
-    int originals = chunks().size();
-
-    traffic.include(() -> Map.of("n2", traffic.answer(), "n3", traffic.answer()));
-    pass(5);
-    assertTrue(chunks().toString().contains(barrier));
-    assertTrue(chunks().size() < originals);
+    pass(10);
+    assertTrue(world.store.objects.keySet().stream().anyMatch(name -> name.endsWith(".merged")));
     assertEquals(List.of(), machine.node().warnings());
     expectAllStored(1);
   }

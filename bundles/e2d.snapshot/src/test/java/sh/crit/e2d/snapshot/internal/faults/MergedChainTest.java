@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +28,6 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
-import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -50,10 +52,13 @@ import sh.crit.e2d.snapshot.internal.testing.TestChunks;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.StoredObject;
+import sh.crit.e2d.spi.storage.Upload;
 
 /** Merging changes nothing that a reader can tell, whenever it happens and wherever it stops. */
 @ExtendWith(Quiet.class)
 class MergedChainTest {
+  private static final String BARRIER = "0000000000000000000.delta";
+
   @TempDir(factory = MemoryDir.class)
   Path dir;
 
@@ -70,10 +75,22 @@ class MergedChainTest {
     chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, world.form, dir);
     base = world.backup();
     record(count);
-    merge();
-    assertEquals(count + 1, names().size(), "the first round only writes the barrier");
+    storeBarrier();
     world.timing.pass(Duration.ofMinutes(1));
     world.kept();
+  }
+
+  /** Releases up to 1.1.0 put this object before the chunks that they merge. */
+  private void storeBarrier() throws Exception {
+    byte[] head = "E2DELTA\n\0\0\0\3".getBytes(StandardCharsets.US_ASCII);
+    String name = names().getFirst().replaceAll("\\d{19}\\.delta$", BARRIER);
+    try (Upload upload = store().write(name)) {
+      GZIPOutputStream out = new GZIPOutputStream(upload.stream());
+      out.write(head);
+      out.write(MessageDigest.getInstance("SHA-256").digest(head));
+      out.finish();
+      upload.complete(Condition.ABSENT);
+    }
   }
 
   private void record(int count) {
@@ -308,7 +325,6 @@ class MergedChainTest {
     merge();
     world.node().service().copy("", World.OTHER, line -> {});
     new Soundness(world, World.OTHER).assertOffered(world.etcd.revision, "the copy");
-    assertTrue(world.other.objects.containsKey(names().get(0)), "the barrier");
   }
 
   @Test
@@ -419,17 +435,16 @@ class MergedChainTest {
   }
 
   @Test
-  void theNextBackupHasABarrierAsLongAsChangesAreKept() throws Exception {
+  void theNextChainIsMergedWithoutABarrier() throws Exception {
     prepare(17);
     merge();
-    BackupObjectNames naming = catalog(store()).names();
-    String next = naming.barrier(world.backup().id());
-    assertTrue(names().contains(next));
-    world.record(2);
+    String next = world.backup().id();
+    record(17);
+    merge();
+
+    List<String> chain = names().stream().filter(name -> name.contains(next)).toList();
+    assertTrue(chain.getFirst().endsWith(".merged"), chain::toString);
     assertWhole("after the switch");
-    world.keepChanges = Duration.ZERO;
-    String last = naming.barrier(world.backup().id());
-    assertFalse(names().contains(last));
   }
 
   @Test
