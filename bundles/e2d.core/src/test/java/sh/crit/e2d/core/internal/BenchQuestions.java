@@ -10,7 +10,7 @@ import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
 
-/** Replies from a table. Other questions are unknown, as to an earlier version. */
+/** Replies from a table. Other questions are unknown. */
 public final class BenchQuestions implements QuestionsStub {
   /** The answer of each node to each question, by {@code node topic text}. */
   public final Map<String, String> answers = new HashMap<>();

@@ -39,6 +39,7 @@ import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.StoreStanding;
@@ -96,6 +97,9 @@ public final class OrderBench {
 
   /** The vitals of the peers that are heard from now on. */
   public Vitals heardVitals = Vitals.NONE;
+
+  public Optional<OwnerInfo> heardOwner =
+      Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
 
   public final BenchBackups backups = new BenchBackups();
   public final BenchLock lock = new BenchLock();
@@ -197,7 +201,7 @@ public final class OrderBench {
                 Optional.empty(),
                 Optional.of(heardVitals),
                 Optional.empty(),
-                Optional.empty()),
+                heardOwner),
             scheduler.nanos() - ago.toNanos()));
   }
 

@@ -35,7 +35,7 @@ public record Ballot(
    */
   public record Founder(String name, String peerUrl) {}
 
-  /** Ballots of earlier versions have no backup, or no terms. */
+  /** Ballots that builds before 1.0.0 have saved have no backup, or no terms. */
   public Ballot {
     founders = List.copyOf(founders);
     backup = backup == null ? "" : backup;
@@ -48,8 +48,8 @@ public record Ballot(
   }
 
   /**
-   * Whether another node's promise is for this ballot. An earlier version of e2d drops the terms,
-   * which matters only if they bind all founders.
+   * Whether another node's promise is for this ballot. Terms count only if they bind all founders,
+   * because a promise that a build before 1.0.0 has saved has none.
    */
   public boolean isSame(Ballot other) {
     return (terms.bindAll() || other.terms.bindAll())

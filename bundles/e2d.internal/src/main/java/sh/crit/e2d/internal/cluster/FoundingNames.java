@@ -3,7 +3,7 @@ package sh.crit.e2d.internal.cluster;
 import java.util.regex.Pattern;
 
 /**
- * The names of foundings. Those that an earlier version has proposed begin with {@code
+ * The names of foundings. Those that a build before 1.0.0 has proposed begin with {@code
  * cluster.token}, which must not be shown. They arrive in ballots, in the words of other nodes, and
  * in the files of this one.
  */

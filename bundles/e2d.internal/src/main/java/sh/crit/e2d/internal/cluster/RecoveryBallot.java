@@ -24,7 +24,7 @@ public record RecoveryBallot(
     long lastTerm,
     long lastIndex,
     String backup) {
-  /** Ballots of earlier versions have no backup. */
+  /** Ballots of builds before 1.0.0 have no backup. Their messages must be read to refuse them. */
   public RecoveryBallot {
     backup = backup == null ? "" : backup;
   }

@@ -123,7 +123,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("address.discovered");
   }
 
-  /** Where earlier versions stored etcd's version; {@link #etcdLaunch} has it now. */
+  /** Where builds before 1.0.0 stored etcd's version; {@link #etcdLaunch} has it now. */
   public Path etcdVersion() {
     return home().resolve("etcd.version");
   }
@@ -213,7 +213,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("companion-history.json");
   }
 
-  /** The IDs of a companion's last two clusters, as earlier versions of e2d wrote them. */
+  /** The IDs of a companion's last two clusters, as builds before 1.0.0 wrote them. */
   public Path companionClusters() {
     return home().resolve("clusters");
   }

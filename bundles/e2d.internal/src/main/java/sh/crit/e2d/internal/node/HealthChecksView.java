@@ -22,7 +22,7 @@ public record HealthChecksView(
    */
   public record Check(String name, boolean passed, String detail) {}
 
-  /** Answers of earlier versions have no sickness and no assessment. */
+  /** Answers of 1.0.0 and older have no sickness and no assessment. */
   public HealthChecksView {
     sickness = sickness == null ? "" : sickness;
     assessment = assessment == null ? Assessment.NONE : assessment;

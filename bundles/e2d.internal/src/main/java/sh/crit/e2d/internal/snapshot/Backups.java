@@ -72,16 +72,7 @@ public interface Backups {
   /** The same, and tells how far it is. */
   Fetched fetch(String id, Path to, RestoreMeter progress) throws E2dException;
 
-  /**
-   * The same, with all leases and old revisions of the changes, as earlier versions of e2d fetch
-   * it.
-   */
-  Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException;
-
-  /**
-   * The same, where a lease whose ID was used again keeps its first time to live, as it does with
-   * earlier versions of e2d that do not fetch everything.
-   */
+  /** The same, where a lease whose ID was used again keeps its first time to live. */
   Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException;
 
   /**

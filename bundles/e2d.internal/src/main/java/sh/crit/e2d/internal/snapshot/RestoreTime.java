@@ -18,8 +18,8 @@ public record RestoreTime(long millis) {
   public static final long TERM_BUMP = 100_000;
 
   /**
-   * How fast the revision of a restore grows with its time. It is above what ten restores by
-   * earlier versions have added, and stays exact in JSON for centuries.
+   * How fast the revision of a restore grows with its time. It is above what ten restores by builds
+   * before 1.0.0 have added, and stays exact in JSON for centuries.
    */
   private static final long REVISIONS_PER_MILLI = 1000;
 

@@ -200,12 +200,6 @@ final class SimLife implements StandbyNode, Replication {
       }
 
       @Override
-      public Fetched fetchEverything(String id, Path to, RestoreMeter progress)
-          throws E2dException {
-        return fetch(id, to, progress);
-      }
-
-      @Override
       public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress)
           throws E2dException {
         return fetch(id, to, progress);

@@ -63,7 +63,7 @@ public final class SettingsComparison implements WarningSource {
     }
   }
 
-  /** A node of an earlier version does not know the question, and is left out. */
+  /** A node of 1.1.0 does not know the question, and is left out. */
   private void compare() {
     Optional<String> token = gossip.published().map(NodeInfo::clusterToken);
     Map<String, CompletableFuture<Questions.Reply>> replies = new TreeMap<>();

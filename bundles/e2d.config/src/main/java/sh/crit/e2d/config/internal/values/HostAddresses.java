@@ -19,7 +19,8 @@ public interface HostAddresses {
    * The address that this node told before, if this machine still has it. Its cluster knows it by
    * that.
    *
-   * @param recorded empty for a node of an earlier version, which took the first IPv4 address
+   * @param recorded empty for the data of a node of 1.0.0 or older, which took the first IPv4
+   *     address
    */
   Optional<AdvertisedAddress> former(Optional<String> recorded);
 

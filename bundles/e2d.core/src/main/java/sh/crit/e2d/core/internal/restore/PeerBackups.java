@@ -9,17 +9,16 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -27,7 +26,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Description;
-import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
 import sh.crit.e2d.core.internal.restore.SharedDatabase.Piece;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
@@ -93,8 +91,8 @@ final class PeerBackups {
   Backups.Fetched fetch(Ballot ballot, Path to, E2dException own, RestoreMeter progress)
       throws E2dException {
     String backup = ballot.backup();
-    Replay wanted = TermsDecider.replay(ballot, heard.get());
-    Holder holder = find(backup, own, found -> !backup.contains("@") || fits(found, wanted));
+    Replay wanted = ballot.terms().replay();
+    Holder holder = find(backup, own, found -> !backup.contains("@") || found.replay() == wanted);
     Description database = holder.database();
     LOG.info("downloading backup {} from {}: {}", backup, holder.node().name(), own.getMessage());
     RestoreSpace.require(to, database.bytes(), backup);
@@ -113,27 +111,18 @@ final class PeerBackups {
     }
   }
 
-  /** An earlier version does not say how it applies changes, but never does it the current way. */
-  private static boolean fits(Description database, Replay wanted) {
-    return database.replay() == null ? wanted != Replay.LATEST_TTL : database.replay() == wanted;
-  }
-
   /**
    * Nodes that do not announce the backup may have it too, because a node whose etcd runs announces
-   * none. Earlier versions are asked last, because they cannot write what the other founders do.
+   * none. They are asked last.
    */
   private Holder find(String backup, E2dException own, Predicate<Description> fits)
       throws E2dException {
-    Map<Integer, List<NodeInfo>> rounds = new TreeMap<>();
-    for (NodeInfo node : heard.get()) {
-      int round =
-          (TermsDecider.keepsEverything(node, backup) ? 2 : 0)
-              + (announced(node, backup).isEmpty() ? 1 : 0);
-      rounds.computeIfAbsent(round, _ -> new ArrayList<>()).add(node);
-    }
+    Map<Boolean, List<NodeInfo>> byOffer =
+        heard.get().stream()
+            .collect(Collectors.partitioningBy(node -> announced(node, backup).isPresent()));
     List<String> refusals = new ArrayList<>();
     List<String> silent = new ArrayList<>();
-    for (List<NodeInfo> nodes : rounds.values()) {
+    for (List<NodeInfo> nodes : List.of(byOffer.get(true), byOffer.get(false))) {
       Optional<Holder> holder = ask(backup, nodes, fits, refusals, silent);
       if (holder.isPresent()) {
         return holder.get();
@@ -219,7 +208,6 @@ final class PeerBackups {
   private void receive(String backup, Holder holder, Path to, RestoreMeter progress)
       throws E2dException {
     long bytes = holder.database().bytes();
-    Format format = format(holder, backup);
     MessageDigest digest = Sha256.begin();
     Queue<CompletableFuture<Reply>> underWay = new ArrayDeque<>();
     long asked = 0;
@@ -228,10 +216,10 @@ final class PeerBackups {
         FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       while (written < bytes) {
         while (asked < bytes && underWay.size() < PIECES_IN_FLIGHT) {
-          underWay.add(ask(holder.node(), format, new Piece(backup, asked)));
-          asked += format.pieceBytes;
+          underWay.add(ask(holder.node(), new Piece(backup, asked)));
+          asked += SharedDatabase.PIECE_BYTES;
         }
-        ByteBuffer piece = content(holder, format, new Piece(backup, written), underWay.remove());
+        ByteBuffer piece = content(holder, new Piece(backup, written), underWay.remove());
         digest.update(piece.duplicate());
         written += piece.remaining();
         while (piece.hasRemaining()) {
@@ -248,37 +236,22 @@ final class PeerBackups {
     }
   }
 
-  /** Looks whether the node knows the fast one, by asking for nothing: what follows the end. */
-  private Format format(Holder holder, String backup) throws E2dException {
-    Piece nothing = new Piece(backup, holder.database().bytes());
-    Reply reply = await(ask(holder.node(), Format.BYTES, nothing));
-    return reply.outcome() == Outcome.UNKNOWN ? Format.TEXT : Format.BYTES;
-  }
-
-  private CompletableFuture<Reply> ask(NodeInfo node, Format format, Piece piece) {
-    return questions.ask(node, format.topic, Gsons.COMPACT.toJson(piece), PIECE);
+  private CompletableFuture<Reply> ask(NodeInfo node, Piece piece) {
+    return questions.ask(node, SharedDatabase.READ, Gsons.COMPACT.toJson(piece), PIECE);
   }
 
   /** Requests a piece again that was lost or came too late. */
-  private ByteBuffer content(
-      Holder holder, Format format, Piece piece, CompletableFuture<Reply> first)
+  private ByteBuffer content(Holder holder, Piece piece, CompletableFuture<Reply> first)
       throws E2dException {
     String name = holder.node().name();
     Reply reply = await(first);
     for (int i = 1; i < ATTEMPTS && reply.outcome() != Outcome.ANSWERED; i++) {
-      reply = await(ask(holder.node(), format, piece));
+      reply = await(ask(holder.node(), piece));
     }
     if (reply.outcome() != Outcome.ANSWERED) {
       throw failure(ErrorCode.UNREACHABLE, piece.backup(), name + " " + reply.text());
     }
     ByteBuffer content = reply.bytes();
-    try {
-      if (format == Format.TEXT) {
-        content = ByteBuffer.wrap(Base64.getDecoder().decode(reply.text()));
-      }
-    } catch (IllegalArgumentException e) {
-      throw failure(ErrorCode.UNREACHABLE, piece.backup(), name + " sent an invalid piece: " + e);
-    }
     if (!content.hasRemaining()) {
       throw failure(ErrorCode.UNREACHABLE, piece.backup(), name + " sent nothing");
     }

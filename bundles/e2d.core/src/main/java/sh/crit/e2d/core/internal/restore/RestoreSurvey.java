@@ -39,11 +39,12 @@ import sh.crit.e2d.internal.snapshot.Backups;
 final class RestoreSurvey implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSurvey.class);
 
-  /** Asks for the highest revision that a node has seen. Only versions that know terms answer. */
+  /** Asks for the highest revision that a node has seen. */
   private static final String SEEN = "restore-revision";
 
   /**
-   * The text of that question. Versions that can raise the Raft index begin their answer with it.
+   * The text of that question, and the beginning of its answer. Without it, 1.1.0 would not raise
+   * the Raft index.
    */
   private static final String INDEX = "+";
 
@@ -99,9 +100,7 @@ final class RestoreSurvey implements AutoCloseable {
     this.seen = peers.seen();
     this.nanos = peers.nanos();
     this.leases = leases;
-    this.telling =
-        questions.answer(
-            SEEN, Asker.ANYBODY, text -> (text.equals(INDEX) ? INDEX : "") + highestSeen.get());
+    this.telling = questions.answer(SEEN, Asker.ANYBODY, text -> INDEX + highestSeen.get());
     this.reading = questions.answer(STORE, Asker.ANYBODY, this::answer);
   }
 
@@ -125,14 +124,9 @@ final class RestoreSurvey implements AutoCloseable {
         .anyMatch(sighting -> nanos.getAsLong() - sighting.heardNanos() < QUICK.toNanos());
   }
 
-  /** Asks the nodes for the revisions that they have seen; earlier versions do not know that. */
+  /** Asks the nodes for the revisions that they have seen. */
   Map<NodeInfo, Reply> greet(List<NodeInfo> nodes) {
     return ask(nodes, SEEN, INDEX, QUICK);
-  }
-
-  /** Whether the node that gave this reply to {@link #greet} can raise the Raft index. */
-  static boolean raisesIndex(Reply reply) {
-    return reply.outcome() == Outcome.ANSWERED && reply.text().startsWith(INDEX);
   }
 
   /**

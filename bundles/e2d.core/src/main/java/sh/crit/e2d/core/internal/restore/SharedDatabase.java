@@ -4,12 +4,10 @@ import com.google.gson.JsonParseException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -49,24 +47,11 @@ final class SharedDatabase implements AutoCloseable {
    */
   static final String DESCRIBE = "backup";
 
-  /** How a database is sent. */
-  enum Format {
-    BYTES("backup-bytes", Questions.MAX_CONTENT_BYTES),
+  /** Asks for a {@link Piece}. */
+  static final String READ = "backup-bytes";
 
-    /** In Base64, for nodes of earlier versions; several times slower. */
-    TEXT("backup-piece", Questions.MAX_BYTES / 4 * 3);
-
-    /** Asks for a {@link Piece}. */
-    final String topic;
-
-    /** The length of each piece but the last. */
-    final int pieceBytes;
-
-    Format(String topic, int pieceBytes) {
-      this.topic = topic;
-      this.pieceBytes = pieceBytes;
-    }
-  }
+  /** The length of each piece but the last. */
+  static final int PIECE_BYTES = Questions.MAX_CONTENT_BYTES;
 
   private static final Duration KEPT_AFTER_REQUEST = Duration.ofMinutes(1);
 
@@ -77,7 +62,6 @@ final class SharedDatabase implements AutoCloseable {
   private final ReentrantLock turn = new ReentrantLock();
   private final Gossip.Subscription describing;
   private final Gossip.Subscription reading;
-  private final Gossip.Subscription readingText;
   private volatile Optional<Ready> ready = Optional.empty();
   private volatile Optional<Demand> demand = Optional.empty();
 
@@ -90,8 +74,8 @@ final class SharedDatabase implements AutoCloseable {
    *
    * @param asOf see {@link Backups.Fetched}, ISO-8601; empty if unknown
    * @param sha256 of the whole file
-   * @param storageVersion etcd's; empty if unknown, and earlier versions do not send it
-   * @param replay how the changes were applied; null from earlier versions
+   * @param storageVersion etcd's; empty if unknown
+   * @param replay how the changes were applied
    */
   record Description(
       long bytes,
@@ -100,9 +84,6 @@ final class SharedDatabase implements AutoCloseable {
       String sha256,
       String storageVersion,
       Replay replay) {
-    Description {
-      storageVersion = storageVersion == null ? "" : storageVersion;
-    }
 
     Backups.Fetched fetched() {
       return new Backups.Fetched(
@@ -115,11 +96,8 @@ final class SharedDatabase implements AutoCloseable {
 
   /** Where this node reads backups. */
   interface Source {
-    /** Like {@link Backups#fetch}, or its variants for earlier versions. */
+    /** Like {@link Backups#fetch} or {@link Backups#fetchWithFirstTtls}. */
     Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException;
-
-    /** How the founders of this ballot apply changes. */
-    Replay replay(Ballot ballot);
 
     String storageVersion(Path database) throws E2dException;
   }
@@ -149,27 +127,20 @@ final class SharedDatabase implements AutoCloseable {
     this.source = source;
     this.seen = seen;
     this.clock = clock;
-    this.describing = questions.answer(DESCRIBE, asker, responder(this::describe));
-    this.reading =
-        questions.answerWithBytes(
-            Format.BYTES.topic, asker, (from, piece) -> read(from, piece, Format.BYTES));
-    this.readingText = questions.answerInTurn(Format.TEXT.topic, asker, responder(this::readText));
+    this.describing = questions.answer(DESCRIBE, asker, describer());
+    this.reading = questions.answerWithBytes(READ, asker, this::read);
   }
 
-  private interface Answer {
-    String to(Optional<NodeInfo> asker, String text) throws E2dException;
-  }
-
-  private static Responder responder(Answer answer) {
+  private Responder describer() {
     return new Responder() {
       @Override
       public String answer(String text) throws E2dException {
-        return answer.to(Optional.empty(), text);
+        return describe(Optional.empty(), text);
       }
 
       @Override
       public String answer(Optional<NodeInfo> asker, String text) throws E2dException {
-        return answer.to(asker, text);
+        return describe(asker, text);
       }
     };
   }
@@ -226,7 +197,7 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   private Ready fetched(String backup, Optional<Ballot> ballot) throws E2dException {
-    Replay replay = ballot.map(source::replay).orElse(Replay.LATEST_TTL);
+    Replay replay = ballot.map(b -> b.terms().replay()).orElse(Replay.LATEST_TTL);
     if (ready
         .filter(r -> r.backup().equals(backup))
         .filter(r -> ballot.isEmpty() || r.replay() == replay || !backup.contains("@"))
@@ -304,13 +275,7 @@ final class SharedDatabase implements AutoCloseable {
             .max(Comparator.comparingLong(Ballot::number)));
   }
 
-  private String readText(Optional<NodeInfo> asker, String question) throws E2dException {
-    ByteBuffer bytes = read(asker, question, Format.TEXT);
-    return new String(Base64.getEncoder().encode(bytes).array(), StandardCharsets.ISO_8859_1);
-  }
-
-  private ByteBuffer read(Optional<NodeInfo> asker, String question, Format format)
-      throws E2dException {
+  private ByteBuffer read(Optional<NodeInfo> asker, String question) throws E2dException {
     Piece piece;
     try {
       piece = Gsons.COMPACT.fromJson(question, Piece.class);
@@ -322,7 +287,7 @@ final class SharedDatabase implements AutoCloseable {
       throw refused(piece.backup(), "is not available any more");
     }
     demand = Optional.of(new Demand(piece.backup(), clock.getAsLong()));
-    ByteBuffer bytes = ByteBuffer.allocate(format.pieceBytes);
+    ByteBuffer bytes = ByteBuffer.allocate(PIECE_BYTES);
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
       channel.position(piece.offset());
       while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
@@ -381,6 +346,5 @@ final class SharedDatabase implements AutoCloseable {
   public void close() {
     describing.close();
     reading.close();
-    readingText.close();
   }
 }

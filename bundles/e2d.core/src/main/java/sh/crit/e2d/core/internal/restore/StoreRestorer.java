@@ -125,7 +125,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
-            new OwnStore(backups, running, restore, others.heard()),
+            new OwnStore(backups, running, restore),
             others.questions(),
             others.asker(),
             others.seen(),
@@ -199,6 +199,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** Reads the backup from this node's store or, if that fails, from a node that can read it. */
   @Override
   public void prepare(Ballot ballot, String name) throws E2dException {
+    requireKnownReplay(ballot);
     requireSupported(ballot.backup());
     running.follow(
         ballot.backup(),
@@ -207,6 +208,18 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
           prepare(ballot, name, progress);
           return ballot;
         });
+  }
+
+  /** Other founders may have started with a database that this version cannot write. */
+  private static void requireKnownReplay(Ballot ballot) throws E2dException {
+    if (ballot.backup().contains("@") && ballot.terms().replay() == RestoreTerms.Replay.UNDECIDED) {
+      throw new E2dException(
+          ErrorCode.FAILED,
+          "core.restore",
+          ballot.backup(),
+          "a build of e2d before 1.0.0 took part in the restore of backup %s; finish that restore with e2d 1.1.0"
+              .formatted(ballot.backup()));
+    }
   }
 
   private void prepare(Ballot ballot, String name, RestoreMeter progress) throws E2dException {
@@ -280,13 +293,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private KnownLeases knownLeases(RestoreTerms agreed) throws E2dException {
     KnownLeases known =
         leases.obtain(agreed.leases()).map(KnownLeases::of).orElse(KnownLeases.NONE);
-    if (agreed.index() == 0) {
-      LOG.warn(
-          "an initial member runs an earlier version of e2d, so after the restore, {}",
-          TermsDecider.RESTART);
-      return known;
-    }
-    return known.strictly();
+    return agreed.index() == 0 ? known : known.strictly();
   }
 
   @Override
@@ -417,8 +424,6 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         backup,
         () -> Standbys.isFollowed(backup) ? backups().bytes(backup) : find(backup).bytes());
     readiness.requireSupport(others, backup, versions.getOrDefault(backup, ""));
-    long now = seen.get().map(Observation::wallMillis).orElse(0L);
-    terms.requirePossible(new Ballot(0, "", List.of(), backup, 0, now, RestoreTerms.NONE), others);
   }
 
   @Override

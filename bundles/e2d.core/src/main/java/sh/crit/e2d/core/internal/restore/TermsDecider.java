@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -24,8 +22,7 @@ import sh.crit.e2d.internal.standby.Standbys;
 
 /**
  * Decides the {@link RestoreTerms} of a ballot before this node promises it. The proposer decides
- * them for all. Beside a founder with an earlier version of e2d, which knows no terms, all restore
- * as that version does, and no promise is made if revisions would then go back.
+ * them for all.
  */
 record TermsDecider(
     RestoreSurvey survey,
@@ -35,13 +32,10 @@ record TermsDecider(
     Supplier<List<NodeInfo>> heard) {
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
-  /** What the operator has to do after a restore beside an earlier version. */
-  static final String RESTART = "restart the clients that log in with a password or use locks";
-
   /**
-   * Returns the ballot that this node promises. If the proposer's terms are for earlier versions,
-   * but all founders have been upgraded since, it differs from the proposal, which is then made
-   * anew.
+   * Returns the ballot that this node promises. 1.1.0 proposes terms that do not bind all if a
+   * founder did not know its question. The promise then differs from the proposal, which is made
+   * again.
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
@@ -56,13 +50,9 @@ record TermsDecider(
             heard.get().stream()
                 .filter(n -> ballot.includes(n.peerUrl()) || survey.isPresent(n))
                 .toList());
-    List<NodeInfo> earlier = earlier(ballot, greeted);
+    List<NodeInfo> founders = answeringFounders(ballot, greeted);
     RestoreSurvey.Result known = survey.of(ballot, greeted);
-    if (!earlier.isEmpty()) {
-      return asEarlierVersions(ballot, earlier, known);
-    }
-    boolean earlierMayRead = !with(Outcome.UNKNOWN, greeted).isEmpty();
-    if (known.failure().isPresent() && !earlierMayRead) {
+    if (known.failure().isPresent()) {
       throw known.failure().get();
     }
     long revision =
@@ -73,15 +63,9 @@ record TermsDecider(
             .state()
             .map(s ->
                 new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases(), 0, ""))
-            // A node of an earlier version may have the backup, and send its database.
+            // No store has reported the state, but a node may still send its database.
             .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, "", 0, ""));
-    List<NodeInfo> founders =
-        with(Outcome.ANSWERED, greeted).stream()
-            .filter(node -> ballot.includes(node.peerUrl()))
-            .toList();
-    return founders.stream().map(greeted::get).allMatch(RestoreSurvey::raisesIndex)
-        ? terms.forClients(agreedLogin(ballot, known, founders))
-        : terms;
+    return terms.forClients(agreedLogin(ballot, known, founders));
   }
 
   /**
@@ -110,21 +94,13 @@ record TermsDecider(
 
   /** See {@link sh.crit.e2d.core.internal.engine.Restorer#effectsOnClients}. */
   List<String> effectsOnClients(List<NodeInfo> members) {
-    Map<NodeInfo, Reply> greeted = survey.greet(members);
-    List<NodeInfo> earlier =
-        members.stream().filter(node -> !RestoreSurvey.raisesIndex(greeted.get(node))).toList();
     List<String> effects = new ArrayList<>();
-    effects.add(
-        earlier.isEmpty()
-            ? "if a lock that was released in the lost writes is held again, restart its client"
-            : names(earlier)
-                + " runs an earlier version of e2d or does not answer, so afterwards "
-                + RESTART);
+    effects.add("if a lock that was released in the lost writes is held again, restart its client");
     if (!etcd.loginName().isEmpty()) {
       effects.add(
           "etcd's user "
               + etcd.loginName()
-              + (earlier.isEmpty() && login.reaches(members)
+              + (login.reaches(members)
                   ? " will have the password that the nodes are configured with"
                   : " gets the password of the backup; if that password is different, no backups"
                       + " are taken until you log in with it and run etcdctl user passwd"));
@@ -142,19 +118,19 @@ record TermsDecider(
         : Optional.empty();
   }
 
-  /** Returns the founders that know no terms. A restarted node may be heard twice for a while. */
-  private static List<NodeInfo> earlier(Ballot ballot, Map<NodeInfo, Reply> greeted)
+  /**
+   * Returns the founders that have answered. A restarted node may be heard twice for a while.
+   *
+   * @throws E2dException REFUSED_FOR_NOW if no node has answered at the peer URL of a founder
+   */
+  private static List<NodeInfo> answeringFounders(Ballot ballot, Map<NodeInfo, Reply> greeted)
       throws E2dException {
-    List<String> current = with(Outcome.ANSWERED, greeted).stream().map(NodeInfo::peerUrl).toList();
-    List<NodeInfo> earlier =
-        with(Outcome.UNKNOWN, greeted).stream()
-            .filter(node -> ballot.includes(node.peerUrl()) && !current.contains(node.peerUrl()))
-            .toList();
-    for (NodeInfo node : greeted.keySet()) {
-      String url = node.peerUrl();
-      if (ballot.includes(url)
-          && !current.contains(url)
-          && earlier.stream().noneMatch(n -> n.peerUrl().equals(url))) {
+    List<NodeInfo> asked =
+        greeted.keySet().stream().filter(node -> ballot.includes(node.peerUrl())).toList();
+    List<NodeInfo> answering =
+        asked.stream().filter(node -> greeted.get(node).outcome() == Outcome.ANSWERED).toList();
+    for (NodeInfo node : asked) {
+      if (answering.stream().noneMatch(other -> other.peerUrl().equals(node.peerUrl()))) {
         throw new E2dException(
             ErrorCode.REFUSED_FOR_NOW,
             "core.restore",
@@ -162,87 +138,6 @@ record TermsDecider(
             node.name() + " " + greeted.get(node).text());
       }
     }
-    return earlier;
-  }
-
-  private static List<NodeInfo> with(Outcome outcome, Map<NodeInfo, Reply> greeted) {
-    return greeted.keySet().stream()
-        .filter(node -> greeted.get(node).outcome() == outcome)
-        .toList();
-  }
-
-  private RestoreTerms asEarlierVersions(
-      Ballot ballot, List<NodeInfo> earlier, RestoreSurvey.Result known) throws E2dException {
-    requireHigherRevision(ballot, earlier, known, "; the restore continues when");
-    LOG.warn(
-        "{} runs an earlier version of e2d, so leases age from"
-            + " the last write, and by at least a minute",
-        names(earlier));
-    known.state().ifPresent(s -> survey.note(s.revision() + TimeShift.bump(ballot), true));
-    boolean everything = earlier.stream().anyMatch(node -> keepsEverything(node, ballot.backup()));
-    return RestoreTerms.earlier(everything ? Replay.EVERYTHING : Replay.FIRST_TTL);
-  }
-
-  /**
-   * Checks before a running cluster is stopped that its members would promise to restore a backup.
-   *
-   * @param ballot as it will be proposed
-   */
-  void requirePossible(Ballot ballot, List<NodeInfo> members) throws E2dException {
-    Map<NodeInfo, Reply> greeted = survey.greet(members);
-    List<NodeInfo> earlier = with(Outcome.UNKNOWN, greeted);
-    if (!earlier.isEmpty()) {
-      requireHigherRevision(
-          ballot, earlier, survey.of(ballot, greeted), "; nothing was changed. Try again when");
-    }
-  }
-
-  private void requireHigherRevision(
-      Ballot ballot, List<NodeInfo> earlier, RestoreSurvey.Result known, String advice)
-      throws E2dException {
-    boolean raises = etcd.toolRaisesRevision();
-    Optional<Long> result =
-        known.state().map(State::revision).filter(r -> r != 0).map(r -> r + TimeShift.bump(ballot));
-    if (raises && result.filter(revision -> revision < known.highest()).isEmpty()) {
-      return;
-    }
-    String why =
-        raises
-            ? "would restore it below revision " + known.highest()
-            : "cannot raise its revision with this version of etcd";
-    throw new E2dException(
-        ErrorCode.FAILED,
-        "core.restore",
-        ballot.backup(),
-        "backup %s is not restored, because the earlier e2d on %s %s, so that watches would miss changes%s you have upgraded e2d there"
-            .formatted(ballot.backup(), names(earlier), why, advice));
-  }
-
-  private static String names(List<NodeInfo> nodes) {
-    return nodes.stream().map(NodeInfo::name).distinct().collect(Collectors.joining(" and "));
-  }
-
-  /**
-   * Returns how the founders apply the changes. It goes by their promises, which do not change when
-   * one of them is upgraded or falls silent. A node that promised as an earlier version has noted
-   * nothing, so the others' promises count for it.
-   */
-  static Replay replay(Ballot ballot, List<NodeInfo> heard) {
-    if (ballot.terms().bindAll()) {
-      return ballot.terms().replay();
-    }
-    Stream<Ballot> promises =
-        heard.stream().flatMap(n -> n.founding().current().stream()).filter(ballot::isSame);
-    boolean everything =
-        Stream.concat(Stream.of(ballot), promises)
-                .anyMatch(b -> b.terms().replay() == Replay.EVERYTHING)
-            || heard.stream()
-                .anyMatch(n -> ballot.includes(n.peerUrl()) && keepsEverything(n, ballot.backup()));
-    return everything ? Replay.EVERYTHING : Replay.FIRST_TTL;
-  }
-
-  /** Every version that leaves out leases or revisions of changes also sends vitals. */
-  static boolean keepsEverything(NodeInfo node, String backup) {
-    return backup.contains("@") && node.vitals().isEmpty();
+    return answering;
   }
 }

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.standby.Standbys;
 /** How a restore makes up for what has happened since its backup. */
 final class TimeShift {
 
-  /** More revisions than a cluster makes in a millisecond. Earlier versions add as many. */
+  /** More revisions than a cluster makes in a millisecond. */
   private static final long BUMP_PER_MILLI = 100;
 
   private TimeShift() {}
@@ -28,7 +28,10 @@ final class TimeShift {
     return Standbys.isFollowed(ballot.backup()) ? Math.max(above, restored + bump(ballot)) : above;
   }
 
-  /** Returns what earlier versions add to the revision of the backup. */
+  /**
+   * Returns what is added to the backup's revision for a standby, and if the terms name no
+   * revision.
+   */
   static long bump(Ballot ballot) {
     return RestoreTime.BUMP + BUMP_PER_MILLI * new RestoreTime(ballot.time()).elapsed();
   }

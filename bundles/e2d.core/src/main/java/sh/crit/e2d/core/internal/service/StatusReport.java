@@ -22,7 +22,6 @@ import sh.crit.e2d.core.internal.order.ConfigReconciler;
 import sh.crit.e2d.core.internal.order.PodUpdates;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -33,7 +32,6 @@ import sh.crit.e2d.internal.node.HealingCause;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.standby.Standbys;
 
 /** Builds the one-screen status from the engine's last observation. */
 final class StatusReport {
@@ -254,8 +252,6 @@ final class StatusReport {
             WarningCode.ZONE_IMBALANCE.all(
                 Brain.crowdedZone(engine.config().spec(), snapshot.seen(), snapshot.atNanos())),
             WarningCode.DATA_REPAIRED.all(healedData(engine.explanations(Integer.MAX_VALUE), now)),
-            WarningCode.MIXED_VERSION_RESTORE.all(
-                restoredByEarlierRules(snapshot.seen().state().founding(), now)),
             WarningCode.REFUSED.all(snapshot.decision().refused()));
     return warnings(warnings, alarms);
   }
@@ -271,26 +267,6 @@ final class StatusReport {
                 + time
                 + " this member's data differed from the majority's, so its clients may have read"
                 + " wrong values: see e2d explain -n 50, and check its disk and memory");
-  }
-
-  /**
-   * A founder with an earlier e2d can be told neither a revision nor which leases live, and the
-   * members must be equal. What that may have cost clients is shown for a day.
-   */
-  static Optional<String> restoredByEarlierRules(FoundingRecord founding, Instant now) {
-    return founding
-        .current()
-        .filter(ballot -> founding.committed())
-        .filter(ballot -> ballot.restores() && !Standbys.isFollowed(ballot.backup()))
-        .filter(ballot -> ballot.terms().areForEarlierVersions())
-        .map(ballot -> Instant.ofEpochMilli(ballot.time()).truncatedTo(ChronoUnit.SECONDS))
-        .filter(time -> now.isBefore(time.plus(Duration.ofDays(1))))
-        .map(time ->
-            "at "
-                + time
-                + " this cluster was restored while a node ran an earlier version of e2d, so leases"
-                + " that were alive may be gone, and the revision may have fallen if the store was"
-                + " an old copy: restart the clients that hold leases or watches");
   }
 
   /** Warns when the cluster still serves but tolerates fewer failures than configured. */

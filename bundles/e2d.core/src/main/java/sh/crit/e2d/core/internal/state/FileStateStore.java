@@ -24,20 +24,8 @@ import sh.crit.e2d.internal.cluster.Rewind;
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.
  */
 public final class FileStateStore implements StateStore {
-  private static final int SCHEMA = 1;
-
-  /**
-   * The schema while this node may still restore a backup as of a certain time. A version that does
-   * not know that time would restore other data than the other founders, so it must not read this
-   * file.
-   */
-  private static final int SCHEMA_WITH_TIME = 2;
-
-  /** The same while it may still restore one by terms that earlier versions do not know. */
-  private static final int SCHEMA_WITH_TERMS = 3;
-
-  /** The same for terms with a Raft index. */
-  private static final int SCHEMA_WITH_INDEX = 4;
+  /** Older schemas only lack fields of ballots: 2 added the time, 3 the terms, and 4 the index. */
+  private static final int SCHEMA = 4;
 
   private final Path file;
   private Optional<NodeState> onDisk = Optional.empty();
@@ -83,7 +71,7 @@ public final class FileStateStore implements StateStore {
   }
 
   private NodeState checked(Document document) throws E2dException {
-    if (document == null || document.schema() < SCHEMA || document.schema() > SCHEMA_WITH_INDEX) {
+    if (document == null || document.schema() < 1 || document.schema() > SCHEMA) {
       throw unusable("is empty or of another version", null);
     }
     return new NodeState(
@@ -141,7 +129,7 @@ public final class FileStateStore implements StateStore {
     String json =
         Gsons.PRETTY.toJson(
             new Document(
-                schema(state.founding()),
+                SCHEMA,
                 state.name(),
                 state.stance().name(),
                 state.founding().committed(),
@@ -165,17 +153,5 @@ public final class FileStateStore implements StateStore {
           file + " cannot be written: " + e.getMessage() + "; check free space and permissions",
           e);
     }
-  }
-
-  /**
-   * After etcd has started with the data, the time has no more effect, so any version may read the
-   * file.
-   */
-  private static int schema(FoundingRecord founding) {
-    Optional<Ballot> open = founding.current().filter(b -> !founding.committed());
-    if (open.filter(b -> b.terms().bindAll()).isPresent()) {
-      return open.get().terms().index() == 0 ? SCHEMA_WITH_TERMS : SCHEMA_WITH_INDEX;
-    }
-    return open.filter(b -> b.time() != 0).isPresent() ? SCHEMA_WITH_TIME : SCHEMA;
   }
 }

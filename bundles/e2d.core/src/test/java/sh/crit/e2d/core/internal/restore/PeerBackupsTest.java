@@ -31,7 +31,6 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.restore.SharedDatabase.Format;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
@@ -61,7 +60,7 @@ class PeerBackupsTest {
       new E2dException(ErrorCode.NOT_FOUND, "test", "b1", "no backup b1 here");
 
   @TempDir Path dir;
-  private final byte[] database = new byte[20 * Format.BYTES.pieceBytes + 17];
+  private final byte[] database = new byte[20 * SharedDatabase.PIECE_BYTES + 17];
   private final Map<String, Questions.Responder> answers = new HashMap<>();
   private final Map<String, Questions.BytesResponder> bytes = new HashMap<>();
   private final AtomicLong clock = new AtomicLong();
@@ -110,11 +109,6 @@ class PeerBackupsTest {
     public Backups.Fetched fetch(String backup, Path to, Replay replay) throws E2dException {
       kept.add(replay);
       return PeerBackupsTest.this.fetch(backup, to);
-    }
-
-    @Override
-    public Replay replay(Ballot ballot) {
-      return TermsDecider.replay(ballot, List.of());
     }
 
     @Override
@@ -239,21 +233,20 @@ class PeerBackupsTest {
   }
 
   @Test
-  void whatWasOnlyVerifiedIsWrittenAgainForFoundersThatNeedEverything() throws Exception {
+  void whatWasOnlyVerifiedIsWrittenAgainForFoundersWithOtherTerms() throws Exception {
     promised = Optional.empty();
     promisedByAsker = Optional.empty();
     assertEquals("3.7.0", peers.prove("b1@9", lacking));
-    promised = Optional.of(withChanges(RestoreTerms.earlier(Replay.EVERYTHING)));
+    promised = Optional.of(withChanges(new RestoreTerms(Replay.FIRST_TTL, 77, 0, "", 0, "")));
     peers.fetch(promised.get(), dir.resolve("got.db"), lacking, progress);
-    assertEquals(List.of(Replay.LATEST_TTL, Replay.EVERYTHING), kept);
+    assertEquals(List.of(Replay.LATEST_TTL, Replay.FIRST_TTL), kept);
   }
 
   @Test
   void aDatabaseThatWasWrittenByOtherRulesIsNotTaken() {
     Ballot ballot = withChanges(new RestoreTerms(Replay.LATEST_TTL, 77, 0, "", 0, ""));
     promised = Optional.of(ballot);
-    onTheWay =
-        r -> new Reply(r.outcome(), r.text().replace(",\"replay\":\"LATEST_TTL\"", ""), r.bytes());
+    onTheWay = r -> new Reply(r.outcome(), r.text().replace("LATEST_TTL", "FIRST_TTL"), r.bytes());
     E2dException e =
         assertThrows(
             E2dException.class,
@@ -263,15 +256,6 @@ class PeerBackupsTest {
             .endsWith(
                 "n1 would send a different database from the one that the initial members agreed on"),
         e.getMessage());
-  }
-
-  @Test
-  void comesWholeFromANodeThatOnlySendsText() throws Exception {
-    bytes.clear();
-
-    peers.fetch(BALLOT, dir.resolve("got.db"), lacking, progress);
-
-    assertArrayEquals(database, Files.readAllBytes(dir.resolve("got.db")));
   }
 
   @Test

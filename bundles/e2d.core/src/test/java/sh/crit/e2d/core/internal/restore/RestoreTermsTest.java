@@ -2,7 +2,6 @@ package sh.crit.e2d.core.internal.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +25,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.stubs.BackupsStub;
 import sh.crit.e2d.core.internal.stubs.EtcdRestoreStub;
@@ -155,23 +155,6 @@ class RestoreTermsTest {
   }
 
   @Test
-  void besideAVersionThatCannotRaiseTheIndexTheTermsHaveNothingThatItWouldDrop() throws Exception {
-    nodes.forEach(node -> node.formerUsers = true);
-    n1.basis = new Backups.Basis(7, Optional.of(NOW), leases(1), 1);
-    n3.lacksIndex = true;
-
-    Ballot ballot = n1.restorer.withTerms(proposal());
-    n1.restorer.prepare(ballot, "n1");
-
-    assertEquals(
-        new RestoreTerms(Replay.LATEST_TTL, TIMED, 60_000, ballot.terms().leases(), 0, ""),
-        ballot.terms());
-    assertEquals(leases(1), n1.order.leases());
-    assertTrue(
-        n1.restorer.effectsOnClients(n1.others()).get(0).matches("n3 .*restart the clients.*"));
-  }
-
-  @Test
   void nothingIsDecidedWhileAFounderIsSilent() {
     n3.silent = true;
 
@@ -181,55 +164,39 @@ class RestoreTermsTest {
   }
 
   @Test
-  void besideAnEarlierVersionAllRestoreAsItDoesAlsoAfterItsUpgrade() throws Exception {
-    n3.earlier = true;
-    Ballot ballot = n1.restorer.withTerms(proposal());
-    assertEquals(ballot, n2.restorer.withTerms(ballot));
-    assertTrue(ballot.isSame(proposal()), "it drops the terms from its promise");
-    assertEquals(Replay.EVERYTHING, TermsDecider.replay(ballot, List.of()));
-    NodeInfo spare =
-        PeerBackupsTest.node(
-            new Ballot.Founder("n1", "elsewhere"), Optional.of(ballot), Optional.empty());
-    assertEquals(Replay.EVERYTHING, TermsDecider.replay(proposal(), List.of(spare)));
+  void nothingIsDecidedWhileAFounderDoesNotKnowTheQuestion() {
+    n3.starting = true;
 
-    n1.restorer.prepare(ballot, "n1");
+    assertEquals(
+        ErrorCode.REFUSED_FOR_NOW,
+        assertThrows(E2dException.class, () -> n1.restorer.withTerms(proposal())).code());
+  }
 
+  @Test
+  void theAnswerTellsRelease110ThatTheIndexIsRaised() {
+    assertEquals("+0", n1.reply("restore-revision", "+").text());
+  }
+
+  @Test
+  void aSavedPromiseWithoutARevisionIsKeptButNeverMade() throws Exception {
+    Ballot saved =
+        proposal().with(new RestoreTerms(Replay.FIRST_TTL, 0, RestoreTerms.DERIVED, "", 0, ""));
+
+    n1.restorer.prepare(saved, "n1");
     assertEquals(List.of(0L, BUMP), List.of(n1.order.revision(), n1.order.bumpRevision()));
     assertEquals(KnownLeases.NONE, n1.order.leases());
     assertEquals(Duration.ofMinutes(1), n1.order.age());
+    assertFalse(n2.restorer.withTerms(saved).isSame(saved), "so it is proposed again");
   }
 
   @Test
-  void anEarlierVersionThatWouldLowerTheRevisionHasToBeUpgraded() throws Exception {
-    n1.earlier = true;
-    n2.highest = 2 * BUMP;
+  void aSavedPromiseToKeepEverythingIsLeftToRelease110() {
+    RestoreTerms saved =
+        Gsons.COMPACT.fromJson("{\"replay\":\"EVERYTHING\",\"ageMillis\":-1}", RestoreTerms.class);
 
     E2dException refused =
-        assertThrows(E2dException.class, () -> n2.restorer.withTerms(proposal()));
-
-    assertEquals(
-        "backup b1@7 is not restored, because the earlier e2d on n1 would restore it below revision "
-            + 2 * BUMP
-            + ", so that watches would miss changes; the restore continues when you have upgraded e2d there",
-        refused.getMessage());
-    n1.earlier = false;
-    Ballot promise = n2.restorer.withTerms(proposal());
-    assertFalse(promise.isSame(proposal()), "so n1 proposes anew");
-    assertNotEquals(0, promise.terms().revision());
-  }
-
-  @Test
-  void anOrderIsRefusedIfAnEarlierVersionCannotRaiseTheRevision() throws Exception {
-    n1.raises = false;
-    n1.restorer.requireReady(n1.others(), "b1");
-    n3.earlier = true;
-
-    E2dException refused =
-        assertThrows(E2dException.class, () -> n1.restorer.requireReady(n1.others(), "b1"));
-
-    assertTrue(
-        refused.getMessage().matches(".* on n3 cannot raise .*nothing was changed.*"),
-        refused.getMessage());
+        assertThrows(E2dException.class, () -> n1.restorer.prepare(proposal().with(saved), "n1"));
+    assertTrue(refused.getMessage().endsWith("finish that restore with e2d 1.1.0"));
   }
 
   /** A node with its store and its etcd. */
@@ -240,11 +207,9 @@ class RestoreTermsTest {
     final Map<String, BytesResponder> bytes = new HashMap<>();
     Basis basis = new Basis(7, Optional.of(NOW), KnownLeases.NONE, 0);
     long highest;
-    boolean earlier;
+    boolean starting;
     boolean silent;
-    boolean lacksIndex;
     boolean formerUsers;
-    boolean raises = true;
     Order order;
 
     Node(int number) {
@@ -300,15 +265,13 @@ class RestoreTermsTest {
     }
 
     private Reply reply(String topic, String text) {
-      if (silent || earlier) {
+      if (silent || starting) {
         return Reply.of(silent ? Outcome.SILENT : Outcome.UNKNOWN, "does not answer");
       }
       try {
         return bytes.containsKey(topic)
             ? new Reply(Outcome.ANSWERED, "", bytes.get(topic).answer(Optional.empty(), text))
-            : Reply.of(
-                Outcome.ANSWERED,
-                answers.get(topic).answer(lacksIndex && text.equals("+") ? "" : text));
+            : Reply.of(Outcome.ANSWERED, answers.get(topic).answer(text));
       } catch (E2dException e) {
         return Reply.of(Outcome.REFUSED, e.getMessage());
       }
@@ -366,11 +329,6 @@ class RestoreTermsTest {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-    }
-
-    @Override
-    public boolean toolRaisesRevision() {
-      return raises;
     }
 
     @Override

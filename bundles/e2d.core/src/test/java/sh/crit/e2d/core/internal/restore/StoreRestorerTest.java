@@ -42,7 +42,6 @@ import sh.crit.e2d.internal.gossip.Questions.Asker;
 import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.snapshot.Backups;
-import sh.crit.e2d.internal.snapshot.RestoreMeter;
 
 /** What a restore leaves beside the data, and what it reports about a bad backup. */
 class StoreRestorerTest {
@@ -188,25 +187,6 @@ class StoreRestorerTest {
     assertThrows(E2dException.class, () -> restorer().prepare(BALLOT, "n1"));
 
     assertEquals(List.of(), rejected);
-  }
-
-  /** Only n3 has an earlier version. */
-  @ParameterizedTest
-  @CsvSource({"3,b1@9,true", "2,b1@9,false", "3,b1,false"})
-  void keepsEverythingOfChangesIfAnotherFounderDoes(int other, String backup, boolean expected)
-      throws Exception {
-    OrderBench bench = new OrderBench();
-    bench.heard("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
-    heard.add(bench.sightings.get(0).info());
-    heard.add(PeerBackupsTest.node(founder(3), Optional.empty(), Optional.empty()));
-
-    restorer()
-        .prepare(
-            new Ballot(
-                1, "t-1", List.of(founder(1), founder(other)), backup, 0, 0, RestoreTerms.NONE),
-            "n1");
-
-    assertEquals(expected, everything);
   }
 
   private static Ballot.Founder founder(int number) {
@@ -357,12 +337,6 @@ class StoreRestorerTest {
         throw new UncheckedIOException(e);
       }
       return new Fetched(true, 1, asOf);
-    }
-
-    @Override
-    public Fetched fetchEverything(String id, Path to, RestoreMeter progress) {
-      everything = true;
-      return fetch(id, to);
     }
 
     @Override

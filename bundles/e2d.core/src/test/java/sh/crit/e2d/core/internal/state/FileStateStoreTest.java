@@ -74,28 +74,33 @@ class FileStateStoreTest {
         new FileStateStore(file).load());
   }
 
-  /** A version that does not know the time would restore without it, unlike the other founders. */
-  @Test
-  void earlierVersionCannotReadAPointInTimePromise() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void readsAPromiseToRestoreInEverySchema(int schema) throws Exception {
     Path file = dir.resolve("state.json");
-    NodeState promised =
-        NodeState.NEW
-            .withName("a")
-            .withVote(new Ballot(4, "e2d-x-4", BALLOT.founders(), "b1", 0, 17, RestoreTerms.NONE));
+    Files.writeString(
+        file,
+        """
+        {"schema": %d, "name": "a", "votes": [
+          {"number": 4, "token": "e2d-x-4", "founders": [], "backup": "b1", "time": 17},
+          {"number": 5, "token": "e2d-x-5", "founders": [], "backup": "b1@9", "time": 17,
+           "terms": {"replay": "EVERYTHING", "revision": 0, "ageMillis": -1, "leases": ""}},
+          {"number": 6, "token": "e2d-x-6", "founders": [], "backup": "b1@9", "time": 17,
+           "terms": {"replay": "LATEST_TTL", "revision": 99, "ageMillis": 5, "leases": "ab"}}]}
+        """
+            .formatted(schema));
 
-    new FileStateStore(file).save(promised);
-    assertTrue(Files.readString(file).contains("\"schema\": 2"));
-    assertEquals(promised, new FileStateStore(file).load());
+    NodeState read = new FileStateStore(file).load();
 
-    new FileStateStore(file).save(promised.withCommitted(true));
-    assertTrue(Files.readString(file).contains("\"schema\": 1"), "the backup has become the data");
-
-    RestoreTerms terms = new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab", 0, "");
-    NodeState bound =
-        promised.withVote(new Ballot(5, "e2d-x-5", BALLOT.founders(), "b1", 0, 17, terms));
-    new FileStateStore(file).save(bound);
-    assertTrue(Files.readString(file).contains("\"schema\": 3"), "nor one with terms");
-    assertEquals(bound, new FileStateStore(file).load());
+    assertEquals(
+        List.of(
+            RestoreTerms.NONE,
+            RestoreTerms.NONE,
+            new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab", 0, "")),
+        read.founding().votes().stream().map(Ballot::terms).toList());
+    new FileStateStore(file).save(read);
+    assertTrue(Files.readString(file).contains("\"schema\": 4"), "the highest that 1.1.0 reads");
+    assertEquals(read, new FileStateStore(file).load());
   }
 
   @ParameterizedTest

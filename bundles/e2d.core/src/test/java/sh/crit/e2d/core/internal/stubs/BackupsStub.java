@@ -41,11 +41,6 @@ public interface BackupsStub extends Backups {
   }
 
   @Override
-  default Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
-    return fetch(id, to, progress);
-  }
-
-  @Override
   default Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress)
       throws E2dException {
     return fetch(id, to, progress);

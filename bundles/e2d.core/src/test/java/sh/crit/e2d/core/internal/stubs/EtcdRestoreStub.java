@@ -48,11 +48,6 @@ public interface EtcdRestoreStub extends EtcdRestore {
   default void keepVersion(Path prepared, String version) throws E2dException {}
 
   @Override
-  default boolean toolRaisesRevision() throws E2dException {
-    return true;
-  }
-
-  @Override
   default String loginName() {
     return "";
   }

@@ -87,11 +87,11 @@ public final class AllowedCalls {
   }
 
   /**
-   * Whether a caller without a certificate may be a node, of this or an earlier version. That keeps
-   * etcdctl and other tools from a mistake; it stops nobody who pretends to be a node.
+   * Whether a caller without a certificate may be a node. That keeps etcdctl and other tools from a
+   * mistake; it stops nobody who pretends to be a node.
    */
   static boolean mayBeNode(String userAgent) {
-    // A node names the user agent of gRPC. Earlier versions named none in single calls.
+    // A node names the user agent of gRPC. Builds before 1.0.0 named none in single calls.
     return userAgent.isEmpty() || userAgent.contains("grpc-java-netty/");
   }
 

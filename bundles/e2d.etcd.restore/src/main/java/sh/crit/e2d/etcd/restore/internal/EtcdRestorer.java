@@ -154,15 +154,6 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   }
 
   @Override
-  public boolean toolRaisesRevision() throws E2dException {
-    try {
-      return restorer.toolBumps(files.home());
-    } catch (InterruptedException e) {
-      throw MemberRestorer.cancelled(files.member(), e);
-    }
-  }
-
-  @Override
   public String loginName() {
     return login.name();
   }

@@ -85,7 +85,7 @@ final class MemberRestorer {
   }
 
   /** Whether etcd's tool can raise the revision. It is asked in a directory that exists. */
-  boolean toolBumps(Path directory) throws E2dException, InterruptedException {
+  private boolean toolBumps(Path directory) throws E2dException, InterruptedException {
     return RestoreTool.beside(etcd.locate()).bumps(directory);
   }
 

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 /**
  * Has the etcd that ran last write a snapshot of its state, so that its successor need not read the
  * log before it. From 3.6 on, etcd does not start on {@linkplain V2Requests some requests} that
- * earlier versions leave there.
+ * builds before 1.0.0 left there.
  */
 final class UpgradeSnapshot {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeSnapshot.class);

@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 public record WorkingFlags(String servedBy, List<String> flags) {
   private static final Logger LOGGER = LoggerFactory.getLogger(WorkingFlags.class);
 
-  /** Without the file, which earlier releases do not write, those of the last start count. */
+  /** Without the file, which builds before 1.0.0 did not write, those of the last start count. */
   public static Optional<WorkingFlags> of(NodeFiles files) {
     return read(files)
         .or(() ->

@@ -83,8 +83,6 @@ public interface EtcdChanges {
 
   /** Applies changes; must be closed. */
   interface Replay extends AutoCloseable {
-    /** Makes it keep all leases and old revisions, whatever room they take. Call it first. */
-    void keepEverything();
 
     /**
      * Grants a lease, unless one with this id exists.

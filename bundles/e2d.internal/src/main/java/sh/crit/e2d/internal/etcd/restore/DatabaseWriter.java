@@ -38,7 +38,7 @@ public interface DatabaseWriter extends EtcdChanges.Replay {
   @Override
   void close();
 
-  /** What becomes of values that were overwritten or deleted, without {@link #keepEverything}. */
+  /** What becomes of values that were overwritten or deleted. */
   enum OldRevisions {
     /** They are compacted. The founders of a cluster need this, because their quotas may differ. */
     DROP,

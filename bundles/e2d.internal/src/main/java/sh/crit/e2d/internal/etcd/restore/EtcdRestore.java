@@ -83,9 +83,6 @@ public interface EtcdRestore {
    */
   void keepVersion(Path prepared, String version) throws E2dException;
 
-  /** Whether this node's tool supports {@link Order#bumpRevision} without a target revision. */
-  boolean toolRaisesRevision() throws E2dException;
-
   /** Returns the user as which this node logs in to etcd with a password; empty if it has none. */
   String loginName();
 

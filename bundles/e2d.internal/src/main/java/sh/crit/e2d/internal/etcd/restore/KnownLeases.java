@@ -15,9 +15,8 @@ import java.util.OptionalLong;
  *
  * @param leases sorted by ID
  * @param complete whether every living lease without keys is listed, so that the others have ended
- * @param strict whether a lease with other keys than it had last loses them, however long it is.
- *     Earlier versions keep it, and all founders must do the same. It is not part of {@link
- *     #toBytes}
+ * @param strict whether a lease with other keys than it had last loses them, however long it is. It
+ *     keeps them under saved terms without a Raft index. It is not part of {@link #toBytes}
  */
 public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) {
   private static final int LEASE_BYTES = 3 * Long.BYTES + 1;
@@ -154,7 +153,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
 
   /**
    * The form in which founders send it to each other. Unrenewed keys precede their lease as an
-   * expired one with the ID 0, which means nothing to earlier versions.
+   * expired one with the ID 0, as 1.1.0 expects.
    */
   public byte[] toBytes() {
     List<Lease> entries = new ArrayList<>();

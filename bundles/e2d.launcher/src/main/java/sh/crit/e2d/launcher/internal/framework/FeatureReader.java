@@ -40,8 +40,8 @@ public final class FeatureReader {
   private static final String UNLESS_DISCOVERY = "unless-discovery-";
 
   /**
-   * Earlier releases had these files in features/, where they stay if an archive is unpacked over
-   * the installation. They would bring a node's bundles into every mode.
+   * Builds before 1.0.0 had these files in features/, where they stay if an archive is unpacked
+   * over the installation. They would bring a node's bundles into every mode.
    */
   private static final Set<String> FORMER =
       Set.of("core", "db", "discovery", "recovery", "report", "vitals", "web");

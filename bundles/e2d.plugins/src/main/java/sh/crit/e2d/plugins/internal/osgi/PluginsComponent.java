@@ -51,7 +51,7 @@ public final class PluginsComponent implements Plugins, WarningSource {
     service.start(INTERVAL);
   }
 
-  /** A launcher of an earlier version does not name it. */
+  /** The launcher names it. Other hosts of the framework, such as tests, may not. */
   private static Path directory(BundleContext context) {
     String named = context.getProperty("e2d.plugins");
     return named == null

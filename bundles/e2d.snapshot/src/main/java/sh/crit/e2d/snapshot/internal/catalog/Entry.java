@@ -242,7 +242,7 @@ public record Entry(
     return problem.startsWith(BackupProblems.WRONG_DATA);
   }
 
-  /** The mark is a problem, so that earlier versions avoid the backup too. */
+  /** The mark is a problem, so that every reader avoids the backup. */
   public Entry contradicted(String member) {
     return failed(
         BackupProblems.WRONG_DATA
@@ -296,8 +296,8 @@ public record Entry(
   }
 
   /**
-   * Whether one of them continues the other. The jump of a recovery ends a timeline, also if an
-   * earlier e2d went on with its number.
+   * Whether one of them continues the other. The jump of a recovery ends a timeline, also if a
+   * build before 1.0.0 went on with its number.
    */
   public boolean sameTimeline(Entry other) {
     return sameTimelineNumber(other)

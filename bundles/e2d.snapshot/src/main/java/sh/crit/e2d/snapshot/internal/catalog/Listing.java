@@ -201,7 +201,7 @@ public record Listing(
 
   /**
    * Returns the backups that were taken from a member after the last one at which it agreed with
-   * the majority. Earlier versions recorded only the name of the node.
+   * the majority. Builds before 1.0.0 recorded only the name of the node.
    */
   public List<Entry> sinceLastAgreement(Contradiction member) {
     return latestFirst(member.clusterId()).stream()

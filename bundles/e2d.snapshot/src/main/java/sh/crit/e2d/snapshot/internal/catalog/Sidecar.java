@@ -77,7 +77,7 @@ record Sidecar(Store store, BackupObjectNames names) {
   private record Drill(
       String time, long revision, long keys, String hash, boolean compared, long millis) {}
 
-  /** A field of its own, because earlier versions take every {@link Drill} for a success. */
+  /** A field of its own, because every stored {@link Drill} is a success. */
   private record FailedDrill(String time, String problem) {}
 
   /** The version of the schema, which is read first. */

@@ -88,7 +88,8 @@ public record Timeline(long number, boolean diverged, long follows) {
   }
 
   /**
-   * Returns its own timeline, or that of the backup before it if an earlier version continued that.
+   * Returns its own timeline, or that of the backup before it if a build without timelines
+   * continued that.
    */
   private static Optional<Timeline> written(Entry entry, List<Entry> latestFirst) {
     return Stream.concat(Stream.of(entry), latestFirst.stream())

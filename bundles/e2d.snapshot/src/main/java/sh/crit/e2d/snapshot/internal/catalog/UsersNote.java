@@ -13,8 +13,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * A small object beside a backup, which says that users or roles were changed after it. Recorded
- * changes hold only keys, and the next backup may never be made, or be lost. Earlier versions of
- * e2d ignore the object.
+ * changes hold only keys, and the next backup may never be made, or be lost.
  *
  * @param clusterId of the cluster that has the other users
  * @param timeline the number of that cluster's timeline

@@ -27,7 +27,7 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    * Changes to apply.
    *
    * @param directory for chunks that wait for their turn, and for large revisions
-   * @param rules those of the version of e2d whose result is wanted
+   * @param rules how the founders have agreed to apply them
    * @param progress receives the last revision that works: before the first change, and after each
    *     revision
    */
@@ -55,9 +55,6 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    *     result
    */
   public long replay(Job job, EtcdChanges.Replay target, long begin) throws E2dException {
-    if (job.rules() == RestoreTerms.Replay.EVERYTHING) {
-      target.keepEverything();
-    }
     Run run = new Run(target, begin, job);
     job.progress().accept(begin);
     List<Chunk> needed = needed(job.point(), begin);

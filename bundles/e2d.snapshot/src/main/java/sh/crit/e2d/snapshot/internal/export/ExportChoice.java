@@ -27,7 +27,7 @@ import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
  * Finds the state that an operator wants as a file. No cluster has to answer for that.
  *
  * @param running the cluster of this node, if it has one that answers
- * @param unclaimed whether an earlier e2d may have begun the highest timeline
+ * @param unclaimed whether a build before 1.0.0 may have begun the highest timeline
  */
 record ExportChoice(
     Points points,
@@ -142,8 +142,8 @@ record ExportChoice(
   }
 
   /**
-   * An etcd that has lost its data starts empty, and an earlier e2d backs that up like any other
-   * state. So the newest state is no default after the revision has gone back.
+   * An etcd that has lost its data starts empty, and a build before 1.0.0 backed that up like any
+   * other state. So the newest state is no default after the revision has gone back.
    */
   private void requireUndoubted(Point newest) throws E2dException {
     Entry base = newest.chain().base();

@@ -26,9 +26,8 @@ record LeaseRecord(long clusterId, List<Moment> moments, Duration period, List<L
   static final int MAX_MOMENTS = 60;
 
   /**
-   * Marks an entry that holds only the unrenewed keys of the next one. Earlier versions would take
-   * a lease with a fingerprint for a session. This entry is to them a lease that ended before any
-   * state, and the next one replaces it.
+   * Marks an entry that holds only the unrenewed keys of the next one. It is stored as a lease that
+   * ended before any state.
    */
   private static final long PREFIX = -1;
 

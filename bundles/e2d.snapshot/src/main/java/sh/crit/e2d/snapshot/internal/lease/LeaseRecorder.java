@@ -29,9 +29,8 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
  * lock that changes hands after the last look can return to its former holder. The locks and
  * elections of etcd are recognised if etcd chose the ID of their lease and a look saw them.
  *
- * <p>The record lies beside the chunks, so that earlier versions still read those. The remaining
- * time is not written into a restored lease, because without etcd's checkpoints the lease would
- * stay that short after each renewal.
+ * <p>The record lies beside the chunks. The remaining time is not written into a restored lease,
+ * because without etcd's checkpoints the lease would stay that short after each renewal.
  */
 public final class LeaseRecorder {
   /**

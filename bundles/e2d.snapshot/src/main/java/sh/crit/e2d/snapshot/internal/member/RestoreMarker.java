@@ -27,7 +27,8 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
  * @param backup the ID of the restored backup or state
  * @param instead the cluster that was replaced by the operator's order, in hexadecimal digits; may
  *     be null
- * @param time when the restore was decided, ISO 8601 in UTC; null from an earlier version
+ * @param time when the restore was decided, ISO 8601 in UTC; null in a marker of a build before
+ *     1.0.0
  * @param cluster the cluster of the backup, in hexadecimal digits; null if it is not known
  */
 public record RestoreMarker(String backup, String instead, String time, String cluster) {

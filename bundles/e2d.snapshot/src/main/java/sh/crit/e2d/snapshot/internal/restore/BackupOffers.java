@@ -170,11 +170,6 @@ public final class BackupOffers implements Backups {
   }
 
   @Override
-  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
-    return fetchFor(Fetcher.Purpose.MIXED_CLUSTER, id, to, progress);
-  }
-
-  @Override
   public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
     return fetchFor(Fetcher.Purpose.FIRST_TTL_CLUSTER, id, to, progress);
   }

@@ -155,11 +155,6 @@ final class CopyOffers implements Backups {
   }
 
   @Override
-  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
-    return reading(() -> of(id).fetchEverything(id, to, progress));
-  }
-
-  @Override
   public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
     return reading(() -> of(id).fetchWithFirstTtls(id, to, progress));
   }

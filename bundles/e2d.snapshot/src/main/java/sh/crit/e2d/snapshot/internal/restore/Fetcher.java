@@ -69,13 +69,7 @@ public record Fetcher(
   public enum Purpose {
     /** Needs room for the data directory, and for a database without the expired leases. */
     CLUSTER(2, OldRevisions.DROP),
-    /**
-     * The same, overruled by {@link DatabaseWriter#keepEverything} for founders of an earlier e2d.
-     */
-    MIXED_CLUSTER(2, OldRevisions.DROP),
-    /**
-     * The same as the first, for founders of an e2d that keeps the first time to live of a lease.
-     */
+    /** The same, where a lease whose ID was used again keeps its first time to live. */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
     /** The same as the first, for a file that the owner of a cluster restores. */
     EXPORT(2, OldRevisions.DROP),
@@ -96,7 +90,6 @@ public record Fetcher(
 
     private Replay rules() {
       return switch (this) {
-        case MIXED_CLUSTER -> Replay.EVERYTHING;
         case FIRST_TTL_CLUSTER -> Replay.FIRST_TTL;
         case CLUSTER, EXPORT, DIRECTORY, TEST -> Replay.LATEST_TTL;
       };

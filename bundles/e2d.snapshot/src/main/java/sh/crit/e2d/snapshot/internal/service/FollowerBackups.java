@@ -122,7 +122,7 @@ public final class FollowerBackups {
         .orElse(backup.origin().revision());
   }
 
-  /** A leader's node of an earlier version notes no users, and that must not cause backups here. */
+  /** A backup whose sidecar notes no users must not cause backups here. */
   private boolean lacksAuth(Entry backup) {
     return backup.origin().authVersion() != 0
         && backup.origin().lacksAuth(member.authVersion(settings.database()));

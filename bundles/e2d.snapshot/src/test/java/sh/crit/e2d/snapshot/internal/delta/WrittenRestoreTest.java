@@ -30,7 +30,6 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.Backups;
-import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.spi.storage.Store;
 
@@ -121,13 +120,10 @@ class WrittenRestoreTest {
   }
 
   @Test
-  void deletedValuesStayOnlyIfEverythingIsFetched() throws Exception {
+  void deletedValuesAreNotRestored() throws Exception {
     Backups offers = bench.node(bench.restore).offers();
     offers.fetch(newest, dir.resolve("live"));
-    offers.fetchEverything(newest, dir.resolve("all"), RestoreMeter.untimed(line -> {}));
-
     assertFalse(Files.readString(dir.resolve("live"), ISO_8859_1).contains("soon"));
-    assertTrue(Files.readString(dir.resolve("all"), ISO_8859_1).contains("soon"));
   }
 
   @Test

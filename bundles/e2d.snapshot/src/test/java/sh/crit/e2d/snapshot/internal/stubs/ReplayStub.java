@@ -5,8 +5,6 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
 
 /** Gives neutral answers for the methods that most fakes of this interface do not need. */
 public interface ReplayStub extends Replay {
-  @Override
-  default void keepEverything() {}
 
   @Override
   default void regrant(long lease, long ttlSeconds) throws E2dException {

@@ -223,11 +223,6 @@ public final class FollowedBackups implements Backups {
   }
 
   @Override
-  public Fetched fetchEverything(String id, Path to, RestoreMeter progress) throws E2dException {
-    return of(id).fetchEverything(plain(id), to, progress);
-  }
-
-  @Override
   public Fetched fetchWithFirstTtls(String id, Path to, RestoreMeter progress) throws E2dException {
     return of(id).fetchWithFirstTtls(plain(id), to, progress);
   }

@@ -6,7 +6,7 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.probes.ClockOffset;
 
-/** Asks another node for its time. Earlier versions reply that they do not know the topic. */
+/** Asks another node for its time. */
 final class ClockQuestion {
   static final String TOPIC = "clock";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -43,11 +43,6 @@ final class LiveReplay implements Replay {
   }
 
   @Override
-  public void keepEverything() {
-    sweepAt = Integer.MAX_VALUE;
-  }
-
-  @Override
   public void grant(long lease, long ttlSeconds) throws E2dException {
     if (keeper.has(lease)) {
       return;

@@ -234,19 +234,6 @@ class ChangesTest {
     }
   }
 
-  @Test
-  void aReplayCanKeepAllLeases() throws Exception {
-    try (Replay replay = client.replay(etcd.clientUrl, DEADLINE)) {
-      replay.keepEverything();
-      for (int lease = 1; lease <= LiveReplay.FEW_LEASES + 1; lease++) {
-        replay.grant(lease, 600);
-      }
-      replay.apply(revision(2, List.of(put("key", "v", 7, 2, 1))));
-
-      assertTrue(client.grantedTtl(etcd.clientUrl, 8, DEADLINE).isPresent());
-    }
-  }
-
   /** A caller that counts revisions must learn that one was written out of order. */
   @Test
   void anExpiredLeaseIsReportedAndOthersRemain() throws Exception {

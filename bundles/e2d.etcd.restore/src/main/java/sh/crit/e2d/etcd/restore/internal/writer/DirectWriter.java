@@ -57,7 +57,6 @@ public final class DirectWriter implements DatabaseWriter {
   private long revision;
   private boolean usable = true;
   private boolean compacted;
-  private boolean keepsEverything;
 
   private DirectWriter(Path path, BoltFile source, WorkFiles files, long quota) throws IOException {
     this.path = path;
@@ -121,11 +120,6 @@ public final class DirectWriter implements DatabaseWriter {
   @Override
   public long revision() {
     return revision;
-  }
-
-  @Override
-  public void keepEverything() {
-    keepsEverything = true;
   }
 
   @Override
@@ -225,15 +219,11 @@ public final class DirectWriter implements DatabaseWriter {
     if (FileTree.exists(to)) {
       throw refusal(to, to + " already exists; a database is written to a new file");
     }
-    if (!keepsEverything) {
-      leases.thinOut(keys);
-    }
+    leases.thinOut(keys);
     Path partial = to.resolveSibling("." + to.getFileName() + ".partial");
     ShareDone done = new ShareDone(progress);
     try {
-      compacted =
-          !keepsEverything
-              && (old == OldRevisions.DROP || base.recordBytes() + added.bytes() > room);
+      compacted = old == OldRevisions.DROP || base.recordBytes() + added.bytes() > room;
       // Only writing shows how well the records fill their pages.
       while (!write(partial, done)) {
         compacted = true;
@@ -254,7 +244,7 @@ public final class DirectWriter implements DatabaseWriter {
         out.bucket(name, bucket -> fill(name, bucket, done));
       }
       byte[] metaPages = out.finish();
-      if (!keepsEverything && !compacted && file.size() > room) {
+      if (!compacted && file.size() > room) {
         return false;
       }
       file.complete(metaPages);

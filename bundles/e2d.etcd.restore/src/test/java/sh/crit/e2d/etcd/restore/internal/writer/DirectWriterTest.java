@@ -230,21 +230,6 @@ class DirectWriterTest {
   }
 
   @Test
-  void everythingCanBeKeptWhateverTheQuota() throws Exception {
-    try (DatabaseWriter writer = Databases.writer(base(dir), 1000).orElseThrow()) {
-      writer.keepEverything();
-      for (long id = 1; id <= LeaseIndex.MAX_GRANTED + 1; id++) {
-        writer.grant(id, 60);
-      }
-      writer.apply(revision(2, put("a", 1024, 0, 2, 1)));
-      writer.apply(revision(3, put("a", 1024, 0, 2, 2)));
-      assertTrue(writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {}));
-    }
-    assertEquals(LeaseIndex.MAX_GRANTED + 1, bucket(result, "lease").size());
-    assertEquals(2, bucket(result, "key").size());
-  }
-
-  @Test
   void leasesOfChangesExpireInTheOrderOfSignedNumbers() throws Exception {
     try (DirectWriter writer = writer()) {
       writer.grant(-1, 5);
