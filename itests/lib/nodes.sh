@@ -17,12 +17,11 @@ use_older_etcd() {
   export E2D_ETCD_BINARY=$etcd
 }
 
-# Sets "earlier" to the directory of an earlier release, and chooses an etcd that it can run.
+# Sets "earlier" to the directory of an earlier release.
 find_earlier() { # an unpacked appliance, a commit, or nothing for the last release
   earlier=$1
   [[ $earlier == */* || -d $earlier ]] || earlier=$("$top/itests/tools/build-release" "$1") || exit
   require_appliance "$earlier"
-  [ -d "$earlier/etcd/3.6" ] || use_older_etcd
 }
 
 work=$(mktemp -d)
