@@ -14,15 +14,16 @@
   <description>What every OSGi bundle of e2d shares: annotations, bnd, the test stack</description>
 
   <modules>
-    <module>e2d.common</module>
+    <module>libraries/e2d.common</module>
+    <module>libraries/e2d.commands</module>
+    <module>libraries/e2d.probes</module>
+    <module>libraries/e2d.client</module>
+    <module>libraries/e2d.db</module>
+
     <module>e2d.api</module>
     <module>e2d.spi</module>
     <module>e2d.internal</module>
-    <module>e2d.contracts</module>
-    <module>e2d.commands</module>
-    <module>e2d.probes</module>
     <module>e2d.brain</module>
-    <module>e2d.client</module>
     <module>e2d.core</module>
     <module>e2d.standby</module>
     <module>e2d.etcd</module>
@@ -36,28 +37,27 @@
     <module>e2d.snapshot</module>
     <module>e2d.recoverybundle</module>
     <module>e2d.config</module>
-    <module>e2d.discovery.digitalocean</module>
-    <module>e2d.discovery.aws</module>
-    <module>e2d.discovery.dns</module>
-    <module>e2d.discovery.file</module>
-    <module>e2d.discovery.static</module>
-    <module>e2d.storage.file</module>
-    <module>e2d.storage.s3</module>
-    <module>e2d.cloud.azure</module>
-    <module>e2d.cloud.google</module>
-    <module>e2d.cloud.hetzner</module>
-    <module>e2d.cloud.kubernetes</module>
-    <module>e2d.cloud.openstack</module>
     <module>e2d.plugins</module>
     <module>e2d.shell</module>
-    <module>e2d.db</module>
-    <module>e2d.db.test</module>
     <module>e2d.db.service</module>
     <module>e2d.web</module>
     <module>e2d.vitals</module>
     <module>e2d.keyspace</module>
     <module>e2d.report</module>
     <module>e2d.launcher</module>
+
+    <module>providers/e2d.discovery.digitalocean</module>
+    <module>providers/e2d.discovery.aws</module>
+    <module>providers/e2d.discovery.dns</module>
+    <module>providers/e2d.discovery.file</module>
+    <module>providers/e2d.discovery.static</module>
+    <module>providers/e2d.storage.file</module>
+    <module>providers/e2d.storage.s3</module>
+    <module>providers/e2d.cloud.azure</module>
+    <module>providers/e2d.cloud.google</module>
+    <module>providers/e2d.cloud.hetzner</module>
+    <module>providers/e2d.cloud.kubernetes</module>
+    <module>providers/e2d.cloud.openstack</module>
   </modules>
 
   <properties>

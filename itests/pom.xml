@@ -14,6 +14,8 @@
   <description>The test kit, and tests of more than one bundle: the rules of the code base, bundles in a framework, the whole appliance</description>
 
   <modules>
+    <module>e2d.contracts</module>
+    <module>e2d.db.test</module>
     <module>e2d.testkit</module>
     <module>e2d.testkit.sim</module>
     <module>e2d.itests.analysis</module>

@@ -73,6 +73,7 @@
               <compileSourceRoots><root>${maven.multiModuleProjectDirectory}</root></compileSourceRoots>
               <testIncludes>
                 <include>bundles/*/src/*/java/**/*.java</include>
+                <include>bundles/*/*/src/*/java/**/*.java</include>
                 <include>itests/*/src/*/java/**/*.java</include>
                 <include>docs/plugins/*/*/src/*/java/**/*.java</include>
                 <include>itests/*/src/test/consumer/*/src/*/java/**/*.java</include>

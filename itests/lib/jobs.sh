@@ -21,7 +21,7 @@ read_jobs() {
     name=${file##*/} && name=${name%.java}
     classes+=("$name")
     sources[$name]+=" $file"
-  done < <(cd "$top" && grep -rlE '^ *@Tag\("long"\)' --include='*.java' {bundles,itests}/*/src/test/java | LC_ALL=C sort)
+  done < <(cd "$top" && grep -rlE '^ *@Tag\("long"\)' --include='*.java' --exclude-dir={target,node_modules} bundles itests | LC_ALL=C sort)
   while IFS=$' \t\r' read -r group time used job || [ -n "$group" ]; do
     [[ -n $group && $group != '#'* ]] || continue
     [[ "$group $time $used $job" =~ ^(gate|rotation|full)\ [1-9][0-9]*\ (-\ [A-Z]|([1-9][0-9]*|alone)\ [a-z]) ]] ||

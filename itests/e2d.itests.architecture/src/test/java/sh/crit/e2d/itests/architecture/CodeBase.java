@@ -25,7 +25,8 @@ final class CodeBase {
   // Two forms of a class's location: below the module that compiled it, or below the fixture that
   // represents a bundle.
   private static final Pattern PLACE =
-      Pattern.compile("/bundles/e2d\\.([a-z0-9.]+)/target/|/itests/architecture/fixture/([a-z]+)/");
+      Pattern.compile(
+          "/bundles/(?:\\w+/)?e2d\\.([a-z0-9.]+)/target/|/itests/architecture/fixture/([a-z]+)/");
 
   private static final String OURS = "sh.crit.e2d.";
 

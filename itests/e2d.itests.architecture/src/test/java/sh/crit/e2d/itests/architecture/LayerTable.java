@@ -41,7 +41,6 @@ final class LayerTable {
               Map.entry("brain", Set.of("api", "internal", "common")),
               Map.entry("core", Set.of("api", "spi", "internal", "common", "client", "brain")),
               Map.entry("standby", PROVIDER),
-              Map.entry("contracts", Set.of("api", "spi", "common")),
               Map.entry("client", Set.of("common")),
               Map.entry("commands", PROVIDER),
               Map.entry("etcd.data", PROVIDER),
@@ -67,7 +66,6 @@ final class LayerTable {
               Map.entry("report", Set.of("api", "spi", "internal", "common", "commands")),
               Map.entry("db", Set.of("client")),
               Map.entry("db.service", Set.of("api", "internal", "db")),
-              Map.entry("db.test", Set.of("db")),
               Map.entry(
                   "launcher",
                   Set.of(

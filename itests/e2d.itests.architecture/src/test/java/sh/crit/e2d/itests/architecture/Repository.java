@@ -50,8 +50,9 @@ record Repository(Path root) {
   }
 
   private List<Path> modulesBelow(String directory) {
-    try (Stream<Path> children = Files.list(root.resolve(directory))) {
+    try (Stream<Path> children = Files.walk(root.resolve(directory), 2)) {
       return children
+          .filter(child -> child.getFileName().toString().startsWith("e2d."))
           .filter(child -> Files.isRegularFile(child.resolve("pom.xml")))
           .sorted()
           .toList();

@@ -55,7 +55,7 @@ final class LocalRepository implements AutoCloseable {
 
   /** The same for a module with a jar, which is found by one of its classes. */
   void install(String artifact, Class<?> type) throws IOException {
-    installPom(artifact, "bundles/" + artifact);
+    install(artifact, ".pom", Script.module(artifact).resolve("pom.xml"));
     install(artifact, ".jar", jarOf(type));
   }
 

@@ -30,7 +30,7 @@ final class PluginAuthor implements AutoCloseable {
     offer("e2d", root.resolve("pom.xml"));
     offer("e2d.bundles", root.resolve("bundles/pom.xml"));
     for (Map.Entry<String, Class<?>> jar : JARS.entrySet()) {
-      offer(jar.getKey(), root.resolve("bundles").resolve(jar.getKey()).resolve("pom.xml"));
+      offer(jar.getKey(), Script.module(jar.getKey()).resolve("pom.xml"));
       offer(jar.getKey(), LocalRepository.jarOf(jar.getValue()));
     }
     local = new LocalRepository(directory.resolve("local"));

@@ -104,4 +104,13 @@ final class Script {
     }
     return directory;
   }
+
+  /** Returns the directory of a module that users can depend on. */
+  static Path module(String artifact) {
+    return Stream.of("bundles", "bundles/libraries", "itests")
+        .map(folder -> root().resolve(folder).resolve(artifact))
+        .filter(module -> Files.exists(module.resolve("pom.xml")))
+        .findFirst()
+        .orElseThrow();
+  }
 }
