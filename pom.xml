@@ -131,7 +131,7 @@
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.standby</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd</artifactId><version>${project.version}</version></dependency>
@@ -164,7 +164,7 @@
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.commands</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.probes</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.doctor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.contracts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit.sim</artifactId><version>${project.version}</version></dependency>

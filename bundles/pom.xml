@@ -16,8 +16,8 @@
   <modules>
     <module>libraries/e2d.common</module>
     <module>libraries/e2d.commands</module>
-    <module>libraries/e2d.probes</module>
-    <module>libraries/e2d.client</module>
+    <module>libraries/e2d.doctor</module>
+    <module>libraries/e2d.transport</module>
     <module>libraries/e2d.db</module>
 
     <module>e2d.api</module>
@@ -87,8 +87,8 @@
 -noextraheaders: true
 -snapshot: SNAPSHOT
 # No bundle of its own: whoever uses a package of it carries a private copy.
--conditionalpackage.client: sh.crit.e2d.client.*
--conditionalpackage.probes: sh.crit.e2d.probes
+-conditionalpackage.transport: sh.crit.e2d.transport.*
+-conditionalpackage.doctor: sh.crit.e2d.doctor
 -conditionalpackage.commands: sh.crit.e2d.commands
 # To inflate classes would cost each start time.
 -compression: STORE

@@ -14,7 +14,7 @@
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.data</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

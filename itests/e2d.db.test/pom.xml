@@ -24,7 +24,7 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <!-- The jar of e2d.db contains it, but "mvnw test" builds no jars. -->
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -15,7 +15,7 @@
   <dependencies>
     <!-- The class path of the benchmark of e2db. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.db</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.testkit</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId></dependency>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.common</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.commands</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.probes</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.doctor</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.shell</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.brain</artifactId><scope>test</scope></dependency>

@@ -19,7 +19,7 @@
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.spi</artifactId></dependency>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.internal</artifactId></dependency>
-    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.client</artifactId></dependency>
+    <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.transport</artifactId></dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>

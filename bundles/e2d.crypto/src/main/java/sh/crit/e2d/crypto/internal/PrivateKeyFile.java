@@ -23,7 +23,7 @@ import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /** Reads the private keys of {@code caKey}. */
 public final class PrivateKeyFile {

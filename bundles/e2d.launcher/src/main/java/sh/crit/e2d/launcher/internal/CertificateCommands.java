@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.crypto.CertificateFiles.KeyType;
@@ -33,6 +32,7 @@ import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Issues and renews certificates in this process, which has the rights of its user and needs no

@@ -5,7 +5,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.DoctorView;
-import sh.crit.e2d.probes.DoctorText;
+import sh.crit.e2d.doctor.DoctorText;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;

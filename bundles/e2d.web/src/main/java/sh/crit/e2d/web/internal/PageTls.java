@@ -13,8 +13,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * TLS for the page. Its files are read for each handshake, so renewals need no restart.

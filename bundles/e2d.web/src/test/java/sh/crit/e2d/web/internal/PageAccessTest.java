@@ -34,14 +34,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.node.PageView;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /** Who sees the page, over real HTTP and TLS. */
 class PageAccessTest {

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /** A client that does not read fills the send buffer, just as a laptop that has gone to sleep. */
 @Tag("long")

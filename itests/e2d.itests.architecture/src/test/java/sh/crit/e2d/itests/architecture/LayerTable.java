@@ -27,9 +27,9 @@ final class LayerTable {
 
   private static final Set<String> PROVIDER = Set.of("api", "spi", "internal", "common");
 
-  /** The client library is embedded, so these bundles need no further bundle. */
-  private static final Set<String> PROVIDER_WITH_CLIENT =
-      Set.of("api", "spi", "internal", "common", "client");
+  /** The transport library is embedded, so these bundles need no further bundle. */
+  private static final Set<String> PROVIDER_WITH_TRANSPORT =
+      Set.of("api", "spi", "internal", "common", "transport");
 
   private static final Map<String, Set<String>> MAY_IMPORT =
       new TreeMap<>(
@@ -39,9 +39,9 @@ final class LayerTable {
               Map.entry("spi", Set.of("api", "common")),
               Map.entry("internal", Set.of("api", "spi", "common")),
               Map.entry("brain", Set.of("api", "internal", "common")),
-              Map.entry("core", Set.of("api", "spi", "internal", "common", "client", "brain")),
+              Map.entry("core", Set.of("api", "spi", "internal", "common", "transport", "brain")),
               Map.entry("standby", PROVIDER),
-              Map.entry("client", Set.of("common")),
+              Map.entry("transport", Set.of("common")),
               Map.entry("commands", PROVIDER),
               Map.entry("etcd.data", PROVIDER),
               Map.entry("etcd", above("etcd.data")),
@@ -51,20 +51,21 @@ final class LayerTable {
               Map.entry(
                   "etcd.supervisor", above("etcd.data", "etcd", "etcd.proxy", "etcd.restore")),
               Map.entry("gossip", PROVIDER),
-              Map.entry("crypto", PROVIDER_WITH_CLIENT),
-              Map.entry("snapshot", Set.of("api", "spi", "internal", "common", "probes")),
-              Map.entry("storage.s3", PROVIDER_WITH_CLIENT),
+              Map.entry("crypto", PROVIDER_WITH_TRANSPORT),
+              Map.entry("snapshot", Set.of("api", "spi", "internal", "common", "doctor")),
+              Map.entry("storage.s3", PROVIDER_WITH_TRANSPORT),
               Map.entry("recoverybundle", PROVIDER),
-              Map.entry("config", PROVIDER_WITH_CLIENT),
+              Map.entry("config", PROVIDER_WITH_TRANSPORT),
               Map.entry(
-                  "plugins", Set.of("api", "spi", "internal", "common", "client", "commands")),
+                  "plugins", Set.of("api", "spi", "internal", "common", "transport", "commands")),
               Map.entry("shell", Set.of("api", "spi", "internal", "common", "commands")),
-              Map.entry("web", PROVIDER_WITH_CLIENT),
-              Map.entry("probes", PROVIDER),
-              Map.entry("vitals", Set.of("api", "spi", "internal", "common", "client", "probes")),
+              Map.entry("web", PROVIDER_WITH_TRANSPORT),
+              Map.entry("doctor", PROVIDER),
+              Map.entry(
+                  "vitals", Set.of("api", "spi", "internal", "common", "transport", "doctor")),
               Map.entry("keyspace", PROVIDER),
               Map.entry("report", Set.of("api", "spi", "internal", "common", "commands")),
-              Map.entry("db", Set.of("client")),
+              Map.entry("db", Set.of("transport")),
               Map.entry("db.service", Set.of("api", "internal", "db")),
               Map.entry(
                   "launcher",
@@ -73,10 +74,10 @@ final class LayerTable {
                       "spi",
                       "internal",
                       "common",
-                      "client",
+                      "transport",
                       "config",
                       "commands",
-                      "probes"))));
+                      "doctor"))));
 
   /** Bundles that only use Java, so that everything else can be built on them. */
   private static final Set<String> JAVA_ONLY = Set.of("common", "api", "spi", "internal", "brain");
@@ -88,10 +89,10 @@ final class LayerTable {
   /**
    * The bundles that use etcd's protocol. Two of them embed its libraries, etcd.client and db: db
    * is also a library that users have without the appliance, so it can neither import
-   * e2d.etcd.client nor embed its classes. What both need is in client.
+   * e2d.etcd.client nor embed its classes. What both need is in transport.
    */
   private static final Set<String> SPEAK_TO_ETCD =
-      Set.of("client", "etcd.client", "etcd.proxy", "etcd.restore", "db");
+      Set.of("transport", "etcd.client", "etcd.proxy", "etcd.restore", "db");
 
   /** Libraries that are embedded in the named bundles; no other bundle may compile against them. */
   private static final Map<String, Set<String>> HOMES_OF_LIBRARY =
@@ -104,7 +105,7 @@ final class LayerTable {
               "io.netty.",
               SPEAK_TO_ETCD,
               "com.google.protobuf.",
-              Set.of("client", "etcd.data", "etcd.client", "etcd.proxy", "etcd.restore", "db"),
+              Set.of("transport", "etcd.data", "etcd.client", "etcd.proxy", "etcd.restore", "db"),
               "io.vertx.",
               Set.of("etcd.client"),
               "com.fasterxml.jackson.",
@@ -121,7 +122,7 @@ final class LayerTable {
   private LayerTable() {}
 
   private static Set<String> above(String... bundles) {
-    return Stream.concat(PROVIDER_WITH_CLIENT.stream(), Stream.of(bundles))
+    return Stream.concat(PROVIDER_WITH_TRANSPORT.stream(), Stream.of(bundles))
         .collect(Collectors.toSet());
   }
 
@@ -150,7 +151,7 @@ final class LayerTable {
 
   private static Optional<Set<String>> allowed(String bundle) {
     if (bundle.startsWith("cloud.")) {
-      return Optional.of(PROVIDER_WITH_CLIENT);
+      return Optional.of(PROVIDER_WITH_TRANSPORT);
     }
     if (bundle.startsWith("storage.") || bundle.startsWith("discovery.")) {
       return Optional.of(MAY_IMPORT.getOrDefault(bundle, PROVIDER));

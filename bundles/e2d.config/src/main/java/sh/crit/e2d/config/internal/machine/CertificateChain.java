@@ -1,8 +1,8 @@
 package sh.crit.e2d.config.internal.machine;
 
-import static sh.crit.e2d.client.tls.TlsClient.ANY_USAGE;
-import static sh.crit.e2d.client.tls.TlsClient.CLIENT_USAGE;
-import static sh.crit.e2d.client.tls.TlsClient.SERVER_USAGE;
+import static sh.crit.e2d.transport.tls.TlsClient.ANY_USAGE;
+import static sh.crit.e2d.transport.tls.TlsClient.CLIENT_USAGE;
+import static sh.crit.e2d.transport.tls.TlsClient.SERVER_USAGE;
 
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;

@@ -14,9 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.PrivateKeys;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Configuration.Network;
@@ -27,6 +24,9 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.DiscoveredAddress;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.PrivateKeys;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Checks that certificate files are usable, and that those for TLS belong together. With some

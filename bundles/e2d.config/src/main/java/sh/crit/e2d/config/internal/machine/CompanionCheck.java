@@ -9,13 +9,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Consumer;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.PrivateKeys;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.internal.model.Problems;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.PrivateKeys;
 
 /**
  * Checks the files with which a companion reaches etcd. Only etcd knows whether it accepts them.

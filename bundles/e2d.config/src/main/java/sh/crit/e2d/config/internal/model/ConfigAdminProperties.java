@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -20,6 +19,7 @@ import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.internal.cluster.Vitals.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Converts the configuration to properties for Config Admin. Every property is always present, and

@@ -4,13 +4,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.external.ExternalEtcd;
 import sh.crit.e2d.config.internal.external.ExternalEtcdFinder;
 import sh.crit.e2d.config.internal.model.GivenValue;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Gives a companion's keys their defaults, from etcd's own configuration or the usual places of the

@@ -6,8 +6,8 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /** Reports when the companion's client certificate expires. e2d does not renew it. */
 final class CompanionCertificate {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.transport.tls.PemFile;
 
 class CompanionCertificateTest {
   private static final Instant EXPIRY = Instant.parse("2027-02-07T17:11:00Z");

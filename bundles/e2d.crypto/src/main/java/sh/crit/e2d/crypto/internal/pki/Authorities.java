@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /** The CAs that a node trusts: one, or several while a CA is being replaced. */
 record Authorities(Path file, List<X509Certificate> certificates) {

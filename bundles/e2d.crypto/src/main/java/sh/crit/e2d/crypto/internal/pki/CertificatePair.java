@@ -13,8 +13,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.crypto.internal.PrivateKeyFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * The files of a certificate and its key.

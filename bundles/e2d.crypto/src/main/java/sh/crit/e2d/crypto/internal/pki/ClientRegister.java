@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
 import sh.crit.e2d.internal.crypto.ClientCertificates;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Remembers the certificates of clients, in etcd and in a file of this node, and merges the two.

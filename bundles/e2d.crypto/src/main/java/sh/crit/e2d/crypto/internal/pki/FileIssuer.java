@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /** Issues and renews certificates for the commands, without a running node. */
 public final class FileIssuer implements CertificateIssuer {

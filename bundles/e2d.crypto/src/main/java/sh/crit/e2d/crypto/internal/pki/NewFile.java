@@ -12,8 +12,8 @@ import java.security.cert.X509Certificate;
 import java.util.UUID;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /** A PEM file that is written atomically, and only replaces another one if requested. */
 final class NewFile {

@@ -15,10 +15,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Replaces the certificate in a file that another program reads. Readers find the old content or

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.transport.EtcdUser;
 
 /**
  * The clients of members. Safe for use by several threads.

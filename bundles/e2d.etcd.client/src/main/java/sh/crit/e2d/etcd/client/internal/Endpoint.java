@@ -3,7 +3,7 @@ package sh.crit.e2d.etcd.client.internal;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.MemberUrl;
+import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * The parts of a client URL.

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
@@ -28,6 +27,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** Provides all clients of etcd over the same connections. */
 public final class EtcdClient implements AutoCloseable {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.GrpcStatusText;
+import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
  * Translates failures of gRPC and etcd into error codes. etcd's texts are checked before gRPC's

@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
+import sh.crit.e2d.transport.EtcdUser;
 
 /**
  * jetcd's client for one member, with its connection. It serves one caller at a time; any thread

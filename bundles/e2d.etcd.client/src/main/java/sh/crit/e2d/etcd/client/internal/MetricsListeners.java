@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.MemberUrl;
+import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * Where a member may serve its metrics. With {@code --listen-client-http-urls}, its client port

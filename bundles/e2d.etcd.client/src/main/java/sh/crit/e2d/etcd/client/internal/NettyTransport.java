@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.MemberChannels;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.transport.MemberChannels;
 
 /** The threads, the buffers and the settings that all connections to members share. */
 final class NettyTransport {

@@ -7,7 +7,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Optional;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.MemberUrl;
+import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * Where the etcd of this node listens. The node connects there if the advertised address belongs to

@@ -7,11 +7,11 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.MemberUrl;
-import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.transport.MemberUrl;
+import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
  * Asks the peer port of a member whose client port gives no answer.

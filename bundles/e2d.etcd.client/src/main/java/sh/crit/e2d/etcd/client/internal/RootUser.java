@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.PasswordFile;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.transport.EtcdUser;
 
 /**
  * etcd's user root, with a password from a file. Safe for use by several threads.

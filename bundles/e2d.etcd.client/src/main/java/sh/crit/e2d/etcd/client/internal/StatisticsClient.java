@@ -15,10 +15,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
+import sh.crit.e2d.transport.http.EtcdPage;
 
 /** Figures of members: the statuses that other calls got, and metrics over HTTP. */
 final class StatisticsClient implements EtcdStatistics {

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Feed;
 import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** An etcd with users and roles is managed like any other. */
 @Tag("long")

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
@@ -48,6 +47,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdLock.Answer;
 import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
 import sh.crit.e2d.internal.order.PreparedOrder;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** A companion's defragmentation and its lock, with the real client and real etcds. */
 @Tag("long")

@@ -32,8 +32,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** Members with passwords that behave as etcd 3.4 does, played by gRPC's own server. */
 @Timeout(60)

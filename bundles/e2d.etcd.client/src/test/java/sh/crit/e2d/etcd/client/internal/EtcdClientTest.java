@@ -27,7 +27,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
@@ -35,6 +34,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.transport.EtcdUser;
 
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.EtcdUser;
+import sh.crit.e2d.transport.tls.PemFile;
 
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** An etcd whose database has reached its quota, although nearly nothing in it is in use. */
 class FullDatabaseTest {

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.transport.EtcdUser;
 
 /** The name of the gateway does not resolve, so nothing but the listener can answer. */
 class OwnListenerTest {

@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.EtcdUser;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdContent.Snapshot;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
+import sh.crit.e2d.transport.EtcdUser;
 
 class ReactionTest {
   private static final Duration SHORT = Duration.ofMillis(500);

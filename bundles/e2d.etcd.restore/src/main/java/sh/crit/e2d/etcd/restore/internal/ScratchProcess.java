@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.common.process.ChildEnvironment;
 import sh.crit.e2d.etcd.internal.tls.OwnEtcds;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
  * An etcd of one member on loopback that accepts only this process, no other user of the machine.

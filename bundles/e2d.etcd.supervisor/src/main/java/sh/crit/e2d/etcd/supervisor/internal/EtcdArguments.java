@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /** The command line of etcd, for version 3.4 and later. */
 final class EtcdArguments {

@@ -7,7 +7,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Tells whether certificates of clients may open the members' port, where no role guards anything.

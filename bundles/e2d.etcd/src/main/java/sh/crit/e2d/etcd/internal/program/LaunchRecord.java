@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * With what an etcd was started, as far as a restart can change it. One file holds it, for later

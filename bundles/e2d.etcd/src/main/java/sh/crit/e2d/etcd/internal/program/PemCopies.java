@@ -9,8 +9,8 @@ import java.security.GeneralSecurityException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Copies of the PEM files that etcd could not read: it is a Go program and reads less than this

@@ -9,9 +9,9 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
-import sh.crit.e2d.client.tls.Der;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.Permissions;
+import sh.crit.e2d.transport.tls.Der;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * A certificate with its key for connections from this process to etcds that it runs for itself on

@@ -11,9 +11,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * The PEM files of a client: CA, certificate and key, as the configuration names them.

@@ -7,11 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * The certificates for an etcd that only this node may call. They are kept in files, because that

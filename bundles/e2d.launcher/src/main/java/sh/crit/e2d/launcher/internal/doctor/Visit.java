@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.doctor.ClockOffset;
+import sh.crit.e2d.doctor.LinkChecks;
 import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.internal.cluster.Vitals.Timers;
-import sh.crit.e2d.probes.ClockOffset;
-import sh.crit.e2d.probes.LinkChecks;
 
 /**
  * Waits until {@code e2d doctor} runs on another machine, checks the way there, and tells it the

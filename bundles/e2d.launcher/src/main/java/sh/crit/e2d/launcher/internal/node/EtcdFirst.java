@@ -22,7 +22,6 @@ import org.jline.utils.Signals;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.NumberedFiles;
@@ -38,6 +37,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.internal.owner.EarlyStart;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Starts etcd before the rest of the appliance, which then finds it running. After a power failure

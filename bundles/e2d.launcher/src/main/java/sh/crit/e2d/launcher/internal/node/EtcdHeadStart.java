@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.http.EtcdPage;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
+import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
  * Delays the rest of a start until etcd serves. After a power cycle all nodes of a cluster start at

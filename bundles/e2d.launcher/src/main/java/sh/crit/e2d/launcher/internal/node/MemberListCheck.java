@@ -23,14 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLSocketFactory;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.http.EtcdPage;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.common.machine.PortState;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartPermit.Answer;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
+import sh.crit.e2d.transport.http.EtcdPage;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /** Asks another member's etcd at its peer port whether it lists the same members. */
 final class MemberListCheck {

@@ -13,14 +13,14 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.HttpsURLConnection;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.TlsClient;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.owner.EarlyStart.Evidence;
 import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.spi.http.Proxies;
 import sh.crit.e2d.spi.storage.ObjectLink;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Reads the owner's record in the background, and compares it with this node's bookmark. No

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import sh.crit.e2d.client.tls.PemFile;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * The signers whose plugins are accepted.

@@ -2,9 +2,9 @@ package sh.crit.e2d.vitals.internal.links;
 
 import java.time.Duration;
 import java.util.Optional;
+import sh.crit.e2d.doctor.ClockOffset;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.probes.ClockOffset;
 
 /** Asks another node for its time. */
 final class ClockQuestion {

@@ -12,6 +12,9 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.json.Gsons;
+import sh.crit.e2d.doctor.DiskCheck;
+import sh.crit.e2d.doctor.LimitChecks;
+import sh.crit.e2d.doctor.LinkChecks;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Vitals.Port;
@@ -20,9 +23,6 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.PlatformCheck;
-import sh.crit.e2d.probes.DiskCheck;
-import sh.crit.e2d.probes.LimitChecks;
-import sh.crit.e2d.probes.LinkChecks;
 
 /**
  * Checks this running node when it is asked to, and gathers the findings of the others.

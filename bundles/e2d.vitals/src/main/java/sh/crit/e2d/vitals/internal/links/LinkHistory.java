@@ -12,11 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.doctor.ClockOffset;
+import sh.crit.e2d.doctor.PortProbe;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.probes.ClockOffset;
-import sh.crit.e2d.probes.PortProbe;
 
 /** What the last probes of one node have shown, in figures that rarely change. Thread-safe. */
 final class LinkHistory {

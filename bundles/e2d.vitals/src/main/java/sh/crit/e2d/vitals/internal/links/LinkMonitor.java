@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
+import sh.crit.e2d.doctor.PortProbe;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
@@ -20,7 +21,6 @@ import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.runtime.Loop;
-import sh.crit.e2d.probes.PortProbe;
 
 /** Probes the ports and clocks of the other nodes in the background. Thread-safe. */
 public final class LinkMonitor implements AutoCloseable {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.client.MemberUrl;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -18,6 +17,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * A node whose ports are probed.

@@ -3,8 +3,8 @@ package sh.crit.e2d.vitals.internal.local;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import sh.crit.e2d.client.MemberUrl;
 import sh.crit.e2d.common.machine.PortState;
+import sh.crit.e2d.transport.MemberUrl;
 
 /** The port at which the local etcd listens for its peers. */
 final class OwnPeerPort {

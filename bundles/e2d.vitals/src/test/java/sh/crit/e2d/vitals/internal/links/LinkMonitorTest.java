@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.doctor.ClockOffset;
+import sh.crit.e2d.doctor.PortProbe;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.probes.ClockOffset;
-import sh.crit.e2d.probes.PortProbe;
 
 /** Probes real ports, behind which no program accepts connections. */
 class LinkMonitorTest {

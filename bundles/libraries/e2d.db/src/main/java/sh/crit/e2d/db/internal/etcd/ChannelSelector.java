@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import sh.crit.e2d.client.EtcdUser;
-import sh.crit.e2d.client.MemberChannels;
-import sh.crit.e2d.client.MemberUrl;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.ReloadingKeyManager;
 import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
+import sh.crit.e2d.transport.EtcdUser;
+import sh.crit.e2d.transport.MemberChannels;
+import sh.crit.e2d.transport.MemberUrl;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.ReloadingKeyManager;
 
 /** The gRPC channels, one for each member. */
 final class ChannelSelector implements AutoCloseable {

@@ -26,12 +26,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import sh.crit.e2d.client.EtcdUser;
-import sh.crit.e2d.client.GrpcStatusText;
 import sh.crit.e2d.db.E2dbConfig;
 import sh.crit.e2d.db.E2dbException;
 import sh.crit.e2d.db.E2dbException.Reason;
 import sh.crit.e2d.db.internal.ArgumentChecks;
+import sh.crit.e2d.transport.EtcdUser;
+import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
  * Calls any member of a cluster that answers. Blocks; safe for use by several threads.

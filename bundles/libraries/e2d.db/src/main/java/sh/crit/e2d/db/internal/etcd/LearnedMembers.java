@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.client.MemberUrl;
 import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.transport.MemberUrl;
 
 /**
  * Learns the other members from the cluster, so that a program goes on when those of its

@@ -2,8 +2,8 @@ package sh.crit.e2d.db.internal.etcd;
 
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
-import sh.crit.e2d.client.GrpcStatusText;
 import sh.crit.e2d.db.E2dbException;
+import sh.crit.e2d.transport.GrpcStatusText;
 
 /**
  * A write that may have been applied, or may still be. It had no answer, or one that leaves this

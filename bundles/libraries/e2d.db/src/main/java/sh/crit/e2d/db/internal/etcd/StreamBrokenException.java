@@ -1,7 +1,7 @@
 package sh.crit.e2d.db.internal.etcd;
 
 import io.grpc.StatusException;
-import sh.crit.e2d.client.GrpcStatusText;
+import sh.crit.e2d.transport.GrpcStatusText;
 
 /** Thrown when a stream has ended for a reason that may only concern this member. */
 public final class StreamBrokenException extends Exception {

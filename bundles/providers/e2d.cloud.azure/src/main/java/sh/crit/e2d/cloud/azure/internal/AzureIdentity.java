@@ -24,10 +24,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
+import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Tokens of Microsoft Entra ID: for the application that the environment names, with its secret,

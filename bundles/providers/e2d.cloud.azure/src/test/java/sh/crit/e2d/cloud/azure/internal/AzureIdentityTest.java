@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.client.tls.PemFile;
 import sh.crit.e2d.spi.http.HttpApi;
 import sh.crit.e2d.spi.http.TokenRequests;
 import sh.crit.e2d.spi.http.Tokens;
@@ -36,6 +35,7 @@ import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Asked;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.tls.PemFile;
 
 class AzureIdentityTest {
   private static final String RESOURCE = "https://storage.azure.com";

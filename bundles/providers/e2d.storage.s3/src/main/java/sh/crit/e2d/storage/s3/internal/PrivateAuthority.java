@@ -8,8 +8,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
-import sh.crit.e2d.client.tls.PemFile;
-import sh.crit.e2d.client.tls.TlsClient;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * Trusts the authorities in a file. Those of the system count too, because a role is assumed at

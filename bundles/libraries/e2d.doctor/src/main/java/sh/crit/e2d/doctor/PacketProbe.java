@@ -1,0 +1,59 @@
+package sh.crit.e2d.doctor;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.service.DoctorView.Result;
+
+/**
+ * Finds paths that lose large packets without telling the sender: MTU black holes.
+ *
+ * <p>It writes more than a small send buffer holds. The socket becomes writable again when the
+ * other kernel has acknowledged the data, so the program there need not answer. Gossip of all
+ * versions discards these bytes without a warning.
+ */
+final class PacketProbe {
+  /** More than a jumbo frame, and less than any receive window. */
+  private static final int BYTES = 10_000;
+
+  private static final int SEND_BUFFER = 2_048;
+
+  /** Gossip closes a silent connection after two seconds, which must not count as an answer. */
+  private static final int WAIT_MILLIS = 1_500;
+
+  private PacketProbe() {}
+
+  /** Fails only if the packets are lost twice. */
+  static Result of(HostPort address) {
+    Result first = attempt(address);
+    return first == Result.PASSED ? first : attempt(address);
+  }
+
+  private static Result attempt(HostPort address) {
+    try (SocketChannel channel = SocketChannel.open();
+        Selector selector = Selector.open()) {
+      channel.setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER);
+      channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+      channel
+          .socket()
+          .connect(new InetSocketAddress(address.host(), address.port()), PortProbe.TIMEOUT_MILLIS);
+      channel.configureBlocking(false);
+      ByteBuffer bytes = ByteBuffer.allocate(BYTES);
+      channel.register(selector, SelectionKey.OP_WRITE);
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+        if (selector.select(ready -> {}, WAIT_MILLIS) == 0) {
+          return Result.FAILED;
+        }
+      }
+      return Result.PASSED;
+    } catch (IOException e) {
+      return Result.UNCHECKED;
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** Probes of ports, packets and clocks, and the checks of {@code e2d doctor}. */
-package sh.crit.e2d.probes;

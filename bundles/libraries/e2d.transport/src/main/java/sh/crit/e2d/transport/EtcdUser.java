@@ -1,0 +1,289 @@
+package sh.crit.e2d.transport;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthGrpc.AuthBlockingStub;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A user of etcd's authentication, for the channels to all members of a cluster.
+ *
+ * <p>etcd gives a token for name and password. It loses its tokens when it restarts, and ends one
+ * that was not used for some minutes. So a call that is refused for its token gets a new one and is
+ * repeated; etcd has done nothing of it. After a restore, etcd waits for the revision that a former
+ * token names, so a call that takes too long gives its token up. Nobody logs in while
+ * authentication is disabled.
+ */
+public final class EtcdUser implements ClientInterceptor {
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** etcd's answers to a token that it does not know any more. */
+  private static final List<String> OUTDATED =
+      List.of("invalid auth token", "revision of auth store is old");
+
+  /** Its answers to a call without a token; a certificate may have named a user. */
+  private static final List<String> NOBODY =
+      List.of("user name is empty", "user name not found", "permission denied");
+
+  private static final long LOGIN_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A password is slow to check on purpose, so a wrong one is not sent with each call. */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * On a busy processor, etcd may never check a password within the time of a call, and each
+   * attempt makes it busier. So after this many timeouts in a row, a login may outlast its call.
+   */
+  private static final int HASTY_LOGINS = 3;
+
+  private static final long PATIENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** With this header, a member without a leader refuses at once. */
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final String name;
+  private final Supplier<String> password;
+  private final boolean patient;
+  private volatile String token = "";
+  private volatile String accepted = "";
+  private final AtomicInteger timeouts = new AtomicInteger();
+  private final Map<String, Lock> logins = new ConcurrentHashMap<>();
+  private long forgottenNanos = System.nanoTime() - PAUSE_NANOS;
+
+  /** Each member has its own, because a refusal also shows that this member has a quorum. */
+  private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
+
+  private static final class Refusal {
+    final long nanos = System.nanoTime();
+    final String password;
+    final StatusRuntimeException answer;
+
+    Refusal(String password, StatusRuntimeException answer) {
+      this.password = password;
+      this.answer = answer;
+    }
+  }
+
+  /**
+   * Creates it; nobody logs in yet.
+   *
+   * @param name empty for none; then etcd may take the name in the client's certificate
+   */
+  public EtcdUser(String name, String password) {
+    this(name, () -> password, false);
+  }
+
+  /**
+   * Creates one whose password may change. While etcd refuses a new one, the former is used.
+   *
+   * @param patient whether a login may outlast its call after several have taken too long
+   */
+  public EtcdUser(String name, Supplier<String> password, boolean patient) {
+    this.patient = patient;
+    this.name = name;
+    this.password = password;
+  }
+
+  /** The name to log in with; empty for none. */
+  public String name() {
+    return name;
+  }
+
+  /** Whether there is a name to log in with. */
+  public boolean isNamed() {
+    return !name.isEmpty();
+  }
+
+  /** The header {@code token} for calls without gRPC's channel; empty for none. */
+  public String token() {
+    return token;
+  }
+
+  /** Whether a refused call can succeed after a login, whatever it does. */
+  private boolean needsLogin(StatusRuntimeException failure, String used) {
+    String text = String.valueOf(failure.getStatus().getDescription());
+    List<String> reasons = used.isEmpty() ? NOBODY : OUTDATED;
+    return isNamed() && reasons.stream().anyMatch(text::contains);
+  }
+
+  /**
+   * Makes a call, and again after a login if etcd wants one.
+   *
+   * @param channel to the member that is called
+   * @param rpc sends the current token, and throws a StatusRuntimeException when it is refused
+   */
+  public <T> T call(Channel channel, Supplier<T> rpc) {
+    return call(channel, () -> LOGIN_NANOS, rpc);
+  }
+
+  /**
+   * The same within a limited time. A member without a quorum lets a login wait, and others may
+   * have to be asked after it.
+   *
+   * @param left the remaining time in nanoseconds
+   */
+  public <T> T call(Channel channel, LongSupplier left, Supplier<T> rpc) {
+    String used = token;
+    try {
+      return rpc.get();
+    } catch (StatusRuntimeException e) {
+      if (!needsLogin(e, used)) {
+        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+          forget(used);
+        }
+        throw e;
+      }
+      logIn(channel, used, Math.min(LOGIN_NANOS, left.getAsLong()));
+      return rpc.get();
+    }
+  }
+
+  /** A login after each slow call would make a busy etcd slower still. */
+  private synchronized void forget(String used) {
+    long now = System.nanoTime();
+    if (!used.isEmpty() && token.equals(used) && now - forgottenNanos >= PAUSE_NANOS) {
+      forgottenNanos = now;
+      token = "";
+    }
+  }
+
+  /** A member that hangs must hold up neither the logins at others, nor a call beyond its time. */
+  private void logIn(Channel channel, String used, long nanos) {
+    long end = System.nanoTime() + nanos;
+    Lock lock = logins.computeIfAbsent(channel.authority(), any -> new ReentrantLock());
+    try {
+      if (!lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
+        throw noLogin(Status.DEADLINE_EXCEEDED.asRuntimeException());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.withCause(e).asRuntimeException();
+    }
+    try {
+      if (token.equals(used)) {
+        offerPasswords(channel, end - System.nanoTime());
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void offerPasswords(Channel channel, long nanos) {
+    String wanted = password.get();
+    long began = System.nanoTime();
+    refusals.values().removeIf(r -> began - r.nanos >= PAUSE_NANOS || !r.password.equals(wanted));
+    Refusal refusal = refusals.get(channel.authority());
+    if (refusal != null) {
+      throw refusal.answer;
+    }
+    AuthBlockingStub auth = stub(channel, nanos);
+    Optional<StatusRuntimeException> refused = offer(auth, wanted);
+    if (refused.isPresent() && usesOtherThan(wanted)) {
+      refused = offer(auth, accepted);
+    }
+    if (refused.isPresent()) {
+      // etcd would log each further use of the outdated token.
+      token = "";
+      accepted = "";
+      refusals.put(channel.authority(), new Refusal(wanted, refused.get()));
+      throw refused.get();
+    }
+  }
+
+  private synchronized AuthBlockingStub stub(Channel channel, long nanos) {
+    AuthBlockingStub auth = AuthGrpc.newBlockingStub(channel);
+    if (!patient || timeouts.get() < HASTY_LOGINS) {
+      return auth.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
+    }
+    // The member may hang instead, and then the next calls must get to the others in time.
+    timeouts.set(0);
+    // A token that is so hard to get is not given up for the next slow call.
+    forgottenNanos = System.nanoTime() + PATIENT_NANOS;
+    Metadata headers = new Metadata();
+    headers.put(HAS_LEADER, "true");
+    return auth.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .withDeadlineAfter(PATIENT_NANOS, TimeUnit.NANOSECONDS);
+  }
+
+  /** Gets a token, or returns the answer that the password is wrong. */
+  private Optional<StatusRuntimeException> offer(AuthBlockingStub auth, String offered) {
+    try {
+      token =
+          auth.authenticate(
+                  AuthenticateRequest.newBuilder().setName(name).setPassword(offered).build())
+              .getToken();
+      accepted = offered;
+      timeouts.set(0);
+      return Optional.empty();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        timeouts.incrementAndGet();
+        throw noLogin(e);
+      }
+      if (e.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
+        return Optional.of(e);
+      }
+      throw e;
+    }
+  }
+
+  /** The member has just answered, but only a quorum can give a token. */
+  private StatusRuntimeException noLogin(StatusRuntimeException timeout) {
+    return Status.UNAVAILABLE
+        .withDescription("there is no leader to authenticate etcd user " + name)
+        .withCause(timeout)
+        .asRuntimeException();
+  }
+
+  /** Whether the last login has succeeded with another password than this one. */
+  public boolean usesOtherThan(String wanted) {
+    String last = accepted;
+    return !last.isEmpty() && !last.equals(wanted);
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> interceptCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    String now = token;
+    ClientCall<Q, R> call = next.newCall(method, options);
+    // etcd 3.4 refuses even a login that carries an outdated token.
+    boolean login =
+        method.getFullMethodName().equals(AuthGrpc.getAuthenticateMethod().getFullMethodName());
+    return now.isEmpty() || login
+        ? call
+        : new SimpleForwardingClientCall<>(call) {
+          @Override
+          public void start(Listener<R> listener, Metadata headers) {
+            headers.put(TOKEN, now);
+            super.start(listener, headers);
+          }
+        };
+  }
+
+  /** Omits the password. */
+  @Override
+  public String toString() {
+    return "EtcdUser[" + name + "]";
+  }
+}

@@ -1,0 +1,68 @@
+package sh.crit.e2d.transport;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * gRPC channels to the members of a cluster. Memory limits, idle times and retries are up to the
+ * clients.
+ */
+public final class MemberChannels {
+  private static final int CONNECT_MILLIS = 3000;
+  private static final long END_SECONDS = 2;
+
+  private MemberChannels() {}
+
+  /**
+   * One daemon thread, which is enough for the channels to all members. The type is deprecated in
+   * Netty 4.2, and the only one that 4.1 has too, which programs that use e2db may bring.
+   */
+  @SuppressWarnings("deprecation")
+  public static EventLoopGroup eventLoop(String threadName) {
+    return new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
+  }
+
+  /**
+   * A channel that never repeats a call by itself, because a write must not be sent twice.
+   *
+   * @param host a name or an address, IPv6 without brackets
+   */
+  public static NettyChannelBuilder builder(String host, int port, EventLoopGroup eventLoop) {
+    NettyChannelBuilder builder =
+        host.indexOf('_') < 0 ? NettyChannelBuilder.forAddress(host, port) : resolved(host, port);
+    return builder
+        .eventLoopGroup(eventLoop)
+        .channelType(NioSocketChannel.class)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        // The members of a cluster are never behind the proxy in the environment variables.
+        .proxyDetector(address -> null)
+        .disableServiceConfigLookUp()
+        .disableRetry();
+  }
+
+  /** gRPC refuses names with underscores, as containers have them, so these are resolved here. */
+  private static NettyChannelBuilder resolved(String host, int port) {
+    InetAddress found = new InetSocketAddress(host, port).getAddress();
+    String address = found == null ? "unknown.invalid" : found.getHostAddress();
+    return NettyChannelBuilder.forAddress(address, port).overrideAuthority(host + ":" + port);
+  }
+
+  /**
+   * Ends an event loop after its channels. Otherwise pending calls would find a loop that accepts
+   * no work, and log stack traces.
+   *
+   * @return whether it ended in time
+   */
+  public static boolean end(EventLoopGroup eventLoop) {
+    return eventLoop
+        .shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS)
+        .awaitUninterruptibly(2 * END_SECONDS, TimeUnit.SECONDS);
+  }
+}

@@ -1,0 +1,54 @@
+package sh.crit.e2d.transport.tls;
+
+import java.nio.ByteBuffer;
+
+/** Tells by its structure what a file in DER contains. */
+final class DerKind {
+  static final String CERTIFICATE = "CERTIFICATE";
+  static final String PKCS7 = "PKCS7";
+  static final String PKCS12 = "PKCS12";
+
+  private static final int JAVA_KEY_STORE = 0xfeedfeed;
+
+  private DerKind() {}
+
+  /** The label that the content would have in PEM; empty if it is something else. */
+  static String of(byte[] bytes) {
+    ByteBuffer all = ByteBuffer.wrap(bytes);
+    if (bytes.length >= Integer.BYTES && all.getInt(0) == JAVA_KEY_STORE) {
+      return PKCS12;
+    }
+    try {
+      ByteBuffer content = Der.content(all, Der.SEQUENCE);
+      if (all.hasRemaining()) {
+        return "";
+      }
+      if (Der.isNext(content, Der.OBJECT_ID)) {
+        return PKCS7;
+      }
+      return Der.isNext(content, Der.SEQUENCE) ? signed(content) : key(content);
+    } catch (IllegalArgumentException e) {
+      // Text begins with other bytes.
+      return "";
+    }
+  }
+
+  /** A certificate, or one of two kinds of keys that begin with their algorithm. */
+  private static String signed(ByteBuffer content) {
+    if (!Der.isNext(Der.content(content, Der.SEQUENCE), Der.OBJECT_ID)) {
+      return CERTIFICATE;
+    }
+    return Der.isNext(content, Der.OCTET_STRING) ? "ENCRYPTED PRIVATE KEY" : "PUBLIC KEY";
+  }
+
+  /** All of these begin with their version. */
+  private static String key(ByteBuffer content) {
+    ByteBuffer version = Der.content(content, Der.INTEGER);
+    if (Der.isNext(content, Der.OCTET_STRING)) {
+      return "EC PRIVATE KEY";
+    } else if (Der.isNext(content, Der.INTEGER)) {
+      return "RSA PRIVATE KEY";
+    }
+    return version.remaining() == 1 && version.get() == 3 ? PKCS12 : "PRIVATE KEY";
+  }
+}

@@ -1,0 +1,131 @@
+package sh.crit.e2d.transport.tls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sh.crit.e2d.common.files.SavedText;
+
+/**
+ * Finds the blocks of a PEM file, whatever people and programs have made of it: another encoding,
+ * one long line, line ends written as {@code \n}, dashes that a word processor changed, or DER.
+ */
+final class PemText {
+  /** More than all authorities trusted by an operating system need. */
+  private static final int MAX_BYTES = 4 << 20;
+
+  private static final String DASHES = "[-\u2010-\u2015]{2,}";
+  private static final String LABEL = "([A-Z0-9][A-Z0-9 ]{0,39}?)";
+  private static final Pattern BEGIN = Pattern.compile(DASHES + "BEGIN " + LABEL + DASHES);
+
+  /** Lines like {@code Comment: …}, which some tools write above the Base64 text. */
+  private static final Pattern HEADER = Pattern.compile("(?m)^[\\w-]+: .*$");
+
+  private PemText() {}
+
+  /**
+   * The text between {@code BEGIN} and {@code END}.
+   *
+   * @param label what the block contains
+   */
+  record Block(String label, String text) {
+    static Block of(String label, byte[] der) {
+      return new Block(label, Base64.getEncoder().encodeToString(der));
+    }
+
+    /** Also those of OpenSSL's older versions, which have the word in their labels. */
+    boolean isCertificate() {
+      return label.endsWith("CERTIFICATE");
+    }
+
+    boolean isPrivateKey() {
+      return label.endsWith("PRIVATE KEY");
+    }
+
+    boolean isEncrypted() {
+      return label.startsWith("ENCRYPTED ") || text.contains("Proc-Type: 4,ENCRYPTED");
+    }
+
+    /**
+     * The decoded text.
+     *
+     * @throws IllegalArgumentException if it is damaged
+     */
+    byte[] bytes() {
+      return Base64.getMimeDecoder().decode(HEADER.matcher(text).replaceAll(""));
+    }
+
+    /** Without the text, which may be a key. */
+    @Override
+    public String toString() {
+      return label;
+    }
+  }
+
+  /** The content of a file, with messages that begin with its name. */
+  static byte[] read(Path file) throws IOException, GeneralSecurityException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new GeneralSecurityException(
+            file + " is too large for certificates and keys; use a PEM file");
+      }
+      return bytes;
+    } catch (NoSuchFileException e) {
+      throw new IOException(file + " does not exist", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException(file + " is not readable for this user", e);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * The blocks of a file, in their order.
+   *
+   * @throws GeneralSecurityException if it ends within a block, or is a key store
+   */
+  static List<Block> blocks(Path file, byte[] bytes) throws GeneralSecurityException {
+    String kind = DerKind.of(bytes);
+    if (!kind.isEmpty()) {
+      return List.of(Block.of(kind, bytes));
+    }
+    String text = text(bytes);
+    List<Block> blocks = new ArrayList<>();
+    Matcher begin = BEGIN.matcher(text);
+    int at = 0;
+    while (begin.find(at)) {
+      String label = begin.group(1);
+      Matcher end = Pattern.compile(DASHES + "END " + label + "(?=" + DASHES + ")").matcher(text);
+      if (!end.find(begin.end())) {
+        throw new GeneralSecurityException(
+            file + " is incomplete: it ends within a " + label + "; copy it again");
+      }
+      blocks.add(new Block(label, text.substring(begin.end(), end.start())));
+      // The dashes may be followed by those of the next block.
+      at = end.end();
+    }
+    return List.copyOf(blocks);
+  }
+
+  /** Text around the blocks may be in any encoding. */
+  private static String text(byte[] bytes) {
+    String text;
+    try {
+      text = SavedText.decode(bytes);
+    } catch (CharacterCodingException e) {
+      text = new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+    return text.replace('\u00a0', ' ').replace("\\r", "").replace("\\n", "\n");
+  }
+}
