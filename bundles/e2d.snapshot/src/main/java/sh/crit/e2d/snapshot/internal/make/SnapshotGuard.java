@@ -190,9 +190,13 @@ public final class SnapshotGuard {
           ? Optional.of("its database grows while it waits for the slow store" + remedy())
           : Optional.empty();
     } catch (E2dException e) {
-      // A refusal shows that the member is at work. On a busy machine, the time may have
-      // gone into this node's own TLS handshake.
-      boolean suspect = e.code() == ErrorCode.UNREACHABLE && open.compareTo(GRACE) >= 0;
+      // A refusal shows that the member is working.
+      if (e.code() != ErrorCode.UNREACHABLE) {
+        return Optional.empty();
+      }
+      // On a busy machine, the first timeout may be due to this node's own TLS handshake.
+      boolean suspect = open.compareTo(GRACE) >= 0;
+      open = open.plus(SUSPECT);
       return suspect && !snapshot.memberAnswers(BLOCKED)
           ? Optional.of(
               "etcd does not answer, as when a defragmentation waits for the backup; try again afterwards")

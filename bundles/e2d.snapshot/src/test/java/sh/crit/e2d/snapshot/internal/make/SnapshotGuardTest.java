@@ -211,6 +211,20 @@ class SnapshotGuardTest {
     assertFails("defragmentation");
   }
 
+  /** Each look takes as long as the timeout of its request. */
+  @Test
+  void aMemberThatIsLockedFromTheStartIsReleasedAtTheSecondTimeout() {
+    inUse =
+        () -> {
+          throw new E2dException(ErrorCode.UNREACHABLE, "etcd.status", "", "no answer");
+        };
+    member.delay = Duration.ofSeconds(5);
+
+    assertTrue(guard.look());
+    assertFalse(guard.look());
+    assertFails("defragmentation");
+  }
+
   @Test
   void aSlowBackupGivesWayBeforeItBloatsTheDatabase() throws IOException {
     spare = 0;
