@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.order.Order.Kind;
+import sh.crit.e2d.internal.operation.Order.Kind;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 

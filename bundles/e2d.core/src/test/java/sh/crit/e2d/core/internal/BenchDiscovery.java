@@ -8,8 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.core.internal.engine.Discovery;
-import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.core.internal.engine.discovery.Discovery;
+import sh.crit.e2d.core.internal.engine.discovery.Platform;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** Finds nobody, and has a platform only to give the node a notice. */

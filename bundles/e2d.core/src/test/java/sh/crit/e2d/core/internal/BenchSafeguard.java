@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal;
 import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
 
 /** Backups that succeed or fail as the test sets. */
 public final class BenchSafeguard implements PreChangeBackup {

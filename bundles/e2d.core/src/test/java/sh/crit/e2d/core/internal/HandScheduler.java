@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import sh.crit.e2d.core.internal.engine.Scheduler;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 
 /** Runs tasks on the calling thread, and advances time, only when the test says so. */
 public final class HandScheduler implements Scheduler, OrderWait {

@@ -9,9 +9,9 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.OrderView;
-import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.PastOrderView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**

@@ -3,7 +3,7 @@ package sh.crit.e2d.internal.standby;
 import java.util.List;
 import java.util.concurrent.Future;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 
 /** What a {@link StandbyControl} needs from core. Methods may be called from any thread. */
 public interface StandbyHost {

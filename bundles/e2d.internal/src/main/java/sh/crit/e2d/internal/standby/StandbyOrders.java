@@ -1,7 +1,7 @@
 package sh.crit.e2d.internal.standby;
 
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 
 /** Plans the orders that change a cluster's role. */
 public interface StandbyOrders {

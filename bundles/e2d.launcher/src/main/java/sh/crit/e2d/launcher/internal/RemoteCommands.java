@@ -26,7 +26,7 @@ import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.TypedChanges;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.internal.standby.Standbys;
 import sh.crit.e2d.standby.internal.follow.FollowOrder;

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;

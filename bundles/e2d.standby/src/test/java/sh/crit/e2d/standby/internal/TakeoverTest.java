@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;

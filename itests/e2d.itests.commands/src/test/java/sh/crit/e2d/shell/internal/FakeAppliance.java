@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.OrderView;
-import sh.crit.e2d.internal.order.PastOrderView;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.PastOrderView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.PluginView;
 import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.operation.OrderView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Sample answers of an appliance. */

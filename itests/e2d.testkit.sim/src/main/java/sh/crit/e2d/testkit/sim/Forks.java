@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /**
  * Gives one cluster ID two continuations, by a clone of the disks or by a recovery. Invariant 23

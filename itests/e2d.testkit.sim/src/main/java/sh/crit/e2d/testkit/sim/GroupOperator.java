@@ -2,7 +2,7 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.Comparator;
 import java.util.Optional;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
 /** Gives the orders that waiting nodes name, and no others. */

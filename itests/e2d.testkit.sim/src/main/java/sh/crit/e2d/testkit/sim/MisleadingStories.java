@@ -3,7 +3,7 @@ package sh.crit.e2d.testkit.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /** A cluster looks lost to some nodes, and is not. */
 record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;

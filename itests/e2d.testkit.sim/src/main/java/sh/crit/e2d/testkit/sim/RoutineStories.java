@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 import sh.crit.e2d.testkit.sim.etcd.EtcdDisk;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 

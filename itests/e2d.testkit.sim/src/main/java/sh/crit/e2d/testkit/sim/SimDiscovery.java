@@ -6,8 +6,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
-import sh.crit.e2d.core.internal.engine.Discovery;
-import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.core.internal.engine.discovery.Discovery;
+import sh.crit.e2d.core.internal.engine.discovery.Platform;
 
 /**
  * The discovery of one node. A machine without a process refuses connections, even if it is off.

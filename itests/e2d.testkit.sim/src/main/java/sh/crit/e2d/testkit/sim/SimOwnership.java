@@ -3,7 +3,7 @@ package sh.crit.e2d.testkit.sim;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.engine.OwnerParts;
+import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.owner.Claimant;

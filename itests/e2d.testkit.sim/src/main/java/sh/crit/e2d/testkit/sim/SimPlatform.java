@@ -7,7 +7,7 @@ import java.util.Set;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.MachineNotice;
-import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.core.internal.engine.discovery.Platform;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.engine.PreChangeBackup;
+import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 

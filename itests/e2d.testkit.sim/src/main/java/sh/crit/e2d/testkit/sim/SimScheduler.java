@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.core.internal.engine.Scheduler;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 
 /**
  * One appliance's decision thread and worker threads in virtual time. After a crash nothing more

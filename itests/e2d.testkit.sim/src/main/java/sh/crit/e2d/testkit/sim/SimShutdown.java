@@ -3,9 +3,9 @@ package sh.crit.e2d.testkit.sim;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 

@@ -11,7 +11,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
-import sh.crit.e2d.core.internal.engine.Discovery;
+import sh.crit.e2d.core.internal.engine.discovery.Discovery;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdNet;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;

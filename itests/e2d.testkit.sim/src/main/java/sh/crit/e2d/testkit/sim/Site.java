@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.internal.owner.Party;
 

@@ -18,14 +18,14 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.time.MaintenanceWindow;
-import sh.crit.e2d.core.internal.engine.PreChangeBackup;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Plans a companion's defragmentation, for {@code e2d defrag} and in the maintenance window. */

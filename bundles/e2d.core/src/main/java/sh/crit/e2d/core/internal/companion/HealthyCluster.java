@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.order.SpaceMaintenance;
+import sh.crit.e2d.core.internal.operation.maintenance.SpaceMaintenance;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.core.internal.engine.ClusterChangeLock;
-import sh.crit.e2d.core.internal.engine.ClusterChangeLock.Lease;
+import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
+import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock.Lease;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.runtime.Loop;
 

@@ -12,6 +12,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.machine.LastMachine;
 import sh.crit.e2d.common.time.MaintenanceWindow;
+import sh.crit.e2d.core.internal.engine.discovery.MachineId;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
@@ -47,13 +48,13 @@ public record EngineConfig(
    * Names the store to other nodes if every node with this configuration sees the same store;
    * otherwise empty.
    */
-  String sharedStore() {
+  public String sharedStore() {
     return backupUrl.isEmpty() || hasDirectoryStore()
         ? ""
         : UUID.nameUUIDFromBytes(backupUrl.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  boolean hasDirectoryStore() {
+  public boolean hasDirectoryStore() {
     return backupUrl.startsWith(FILE_SCHEME);
   }
 

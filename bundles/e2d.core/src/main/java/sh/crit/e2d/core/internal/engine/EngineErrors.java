@@ -6,10 +6,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.process.JavaInstallation;
 
 /** Describes a failure in one line. */
-final class EngineErrors {
+public final class EngineErrors {
   private EngineErrors() {}
 
-  static String line(Exception failure) {
+  public static String line(Exception failure) {
     String message = failure.getMessage();
     return message == null || message.isBlank()
         ? failure.getClass().getSimpleName()
@@ -17,13 +17,13 @@ final class EngineErrors {
   }
 
   /** A step that runs out of memory has failed like any other, and is tried again. */
-  static Exception failure(Throwable thrown) {
+  public static Exception failure(Throwable thrown) {
     return thrown instanceof Exception exception
         ? exception
         : new IllegalStateException(JavaInstallation.describe(thrown), thrown);
   }
 
-  static ErrorCode code(Exception failure) {
+  public static ErrorCode code(Exception failure) {
     return failure instanceof E2dException known ? known.code() : ErrorCode.FAILED;
   }
 
@@ -41,13 +41,13 @@ final class EngineErrors {
   }
 
   /** etcd is no longer in the state that a step was decided on. */
-  static E2dException outdated(String why) {
+  public static E2dException outdated(String why) {
     return new E2dException(
         ErrorCode.PRECONDITION_FAILED, "core.confirm", "etcd", why + "; the node decides again");
   }
 
   /** The data directory is not what a step was decided on. */
-  static E2dException dataChanged(String message) {
+  public static E2dException dataChanged(String message) {
     return new E2dException(ErrorCode.PRECONDITION_FAILED, "core.confirm", "data", message);
   }
 }

@@ -3,6 +3,11 @@ package sh.crit.e2d.core.internal.engine;
 import java.time.Duration;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.core.internal.engine.discovery.Discovery;
+import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
+import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
+import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
+import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
@@ -56,7 +61,7 @@ public record EngineParts(
   }
 
   /** The peers that were heard within the last seconds. */
-  List<NodeInfo> heard() {
+  public List<NodeInfo> heard() {
     long lately = scheduler.nanos() - HEARD.toNanos();
     return CompetingNodes.heardSince(lately, gossip.sightings());
   }

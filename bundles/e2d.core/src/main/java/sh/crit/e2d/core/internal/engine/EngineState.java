@@ -13,12 +13,12 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  */
 public record EngineState(Decision decision, Observation seen, long atNanos) {
   /** Whether this node is what it should be. */
-  boolean isAtGoal() {
+  public boolean isAtGoal() {
     return decision.status() == NodeStatus.RUNNING;
   }
 
   /** Whether it also waits for nothing. */
-  boolean isAtRest() {
+  public boolean isAtRest() {
     return isAtGoal() && decision.waitingFor().isEmpty();
   }
 }

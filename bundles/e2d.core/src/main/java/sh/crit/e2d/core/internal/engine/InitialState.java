@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.core.internal.engine.observe.DataPoller;
 import sh.crit.e2d.core.internal.state.OwnerMemory;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.core.internal.engine.MemberNames;
+import sh.crit.e2d.core.internal.engine.observe.MemberNames;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.gossip.Questions.Asker;

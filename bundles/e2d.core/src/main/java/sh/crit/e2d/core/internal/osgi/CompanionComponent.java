@@ -31,7 +31,7 @@ import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionAppliance;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
@@ -42,7 +42,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.CodedWarnings;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
-import sh.crit.e2d.internal.order.Undeletions;
+import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 

@@ -35,7 +35,7 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.WarningSource;
-import sh.crit.e2d.internal.order.Undeletions;
+import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.engine.Endpoints;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.standby.StandbyHost;
 
 /** Answers the standby's questions about a node from its engine. */

@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.osgi;
 import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /**
  * The nodes of the cluster, reached through this one. An OSGi service, registered while core and

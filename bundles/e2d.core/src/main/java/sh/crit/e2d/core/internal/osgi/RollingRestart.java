@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /**
  * Restarts the cluster's etcds one after the other. Each node restarts its own, after checking that

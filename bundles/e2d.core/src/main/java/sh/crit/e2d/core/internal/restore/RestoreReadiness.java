@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;

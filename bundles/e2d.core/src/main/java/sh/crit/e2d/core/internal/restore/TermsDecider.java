@@ -92,7 +92,7 @@ record TermsDecider(
     }
   }
 
-  /** See {@link sh.crit.e2d.core.internal.engine.Restorer#effectsOnClients}. */
+  /** See {@link sh.crit.e2d.core.internal.engine.step.Restorer#effectsOnClients}. */
   List<String> effectsOnClients(List<NodeInfo> members) {
     List<String> effects = new ArrayList<>();
     effects.add("if a lock that was released in the lost writes is held again, restart its client");

@@ -9,10 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.core.internal.engine.Endpoints;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
 /** What a node does before and after the stop of its etcd. */

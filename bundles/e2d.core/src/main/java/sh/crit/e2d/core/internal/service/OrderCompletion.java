@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Rewind;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.OrderView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.order.Order.Kind;
-import sh.crit.e2d.internal.order.Orders;
+import sh.crit.e2d.internal.operation.Order.Kind;
+import sh.crit.e2d.internal.operation.Orders;
 import sh.crit.e2d.spi.command.CommandSpec;
 
 class ConfirmationHelpTest {

@@ -14,11 +14,12 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Placement;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /** What a node saves about machines that are gone, and what it no longer asks them. */
 class PlacementsTest {

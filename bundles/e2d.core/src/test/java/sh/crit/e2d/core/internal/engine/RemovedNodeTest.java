@@ -12,6 +12,9 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.engine.observe.ObservationNotes;
+import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
+import sh.crit.e2d.core.internal.engine.step.StepRunner;
 
 /** What a node remembers about the cluster that removed it. */
 class RemovedNodeTest {

@@ -15,10 +15,12 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
+import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /** How a founder starts with a backup. */
 class RestoreStepsTest {

@@ -21,7 +21,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.core.internal.engine.Platform;
+import sh.crit.e2d.core.internal.engine.discovery.Platform;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Advice;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;

@@ -23,8 +23,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.OrderView;
 
 /** Node n1 asks n2 and n3 to restart. Their replies come from a table. */
 class RollingRestartTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.core.internal.engine.Restorer;
+import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.core.internal.stubs.BackupsStub;
 import sh.crit.e2d.core.internal.stubs.EtcdRestoreStub;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;

@@ -18,12 +18,12 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Rewind;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.OrderView;
 
 class OrderCompletionTest {
   private final Deque<EngineState> states = new ArrayDeque<>();

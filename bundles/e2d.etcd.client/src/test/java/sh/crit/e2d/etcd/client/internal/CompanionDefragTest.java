@@ -37,7 +37,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
-import sh.crit.e2d.core.internal.order.OrderWait;
+import sh.crit.e2d.core.internal.operation.OrderWait;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
@@ -45,7 +45,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 import sh.crit.e2d.internal.etcd.client.EtcdLock.Answer;
 import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.transport.EtcdUser;
 

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.order.Order;
+import sh.crit.e2d.internal.operation.Order;
 
 /**
  * The service for restores. The component is immediate, because a killed appliance may have left a

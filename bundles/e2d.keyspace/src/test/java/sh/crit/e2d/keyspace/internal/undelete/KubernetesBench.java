@@ -18,9 +18,9 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.order.Order;
-import sh.crit.e2d.internal.order.PreparedOrder;
-import sh.crit.e2d.internal.order.Undeletions;
+import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.keyspace.internal.past.MemberPast;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 

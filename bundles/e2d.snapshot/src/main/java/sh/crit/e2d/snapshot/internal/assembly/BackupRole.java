@@ -2,8 +2,8 @@ package sh.crit.e2d.snapshot.internal.assembly;
 
 import java.util.Optional;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
-import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.WatchedMember;
 import sh.crit.e2d.snapshot.internal.owner.CompanionHistory;

@@ -19,9 +19,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
-import sh.crit.e2d.snapshot.internal.delta.Point;
-import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.delta.TimedPoints;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
+import sh.crit.e2d.snapshot.internal.incremental.replay.TimedPoints;
 
 /**
  * Finds the state that an operator wants as a file. No cluster has to answer for that.

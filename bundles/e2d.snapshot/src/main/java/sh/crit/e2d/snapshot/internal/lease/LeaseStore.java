@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.storage.Condition;

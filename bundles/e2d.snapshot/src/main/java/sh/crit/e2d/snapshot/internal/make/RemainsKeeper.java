@@ -14,10 +14,10 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
-import sh.crit.e2d.snapshot.internal.delta.Chain;
-import sh.crit.e2d.snapshot.internal.delta.FileRecorder;
-import sh.crit.e2d.snapshot.internal.delta.Points;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.FileRecorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 import sh.crit.e2d.snapshot.internal.owner.OwnerObject;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 

@@ -6,7 +6,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.delta.HistoryProbe;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /** Compares the member with its last backup before the next one. One call at a time. */

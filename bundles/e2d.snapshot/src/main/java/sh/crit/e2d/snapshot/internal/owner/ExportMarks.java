@@ -13,8 +13,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
-import sh.crit.e2d.snapshot.internal.delta.SealedText;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.SealedText;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Condition;
 

@@ -12,8 +12,8 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
-import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
 /** Keeps an export that names no backup from taking another cluster's data. Any thread. */
 public record ExportOwner(HistoryWitness witness, ChunkStore chunks, Points points) {

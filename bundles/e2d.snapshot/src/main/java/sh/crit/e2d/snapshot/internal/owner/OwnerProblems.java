@@ -6,7 +6,7 @@ import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.snapshot.internal.delta.Points;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
 
 /** Tells the operator what it means that a cluster is not the undisputed owner of its store. */
 record OwnerProblems(String url, HistoryWitness witness, Points points) {

@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.owner.OwnerProtocol;
 import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**

@@ -12,7 +12,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.SuspectChanges;
 import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
-import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
  * What speaks against a state that can be restored, so that only the operator may choose it.

@@ -8,7 +8,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.snapshot.ControlPlanes.Verification;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
-import sh.crit.e2d.snapshot.internal.delta.Point;
+import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 
 /**
  * The part of one restore test that concerns the control plane files. Its failure is reported last,

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.status.BackupStatus.Topic;

@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
-import sh.crit.e2d.snapshot.internal.delta.StoredReach;
+import sh.crit.e2d.snapshot.internal.incremental.chain.StoredReach;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.recording.RecordingCheck;
 import sh.crit.e2d.snapshot.internal.rules.BackupCause;

@@ -15,9 +15,9 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.RestorePace;
 import sh.crit.e2d.snapshot.internal.catalog.RestoreSize;
-import sh.crit.e2d.snapshot.internal.delta.ChainFolder;
-import sh.crit.e2d.snapshot.internal.delta.Span;
-import sh.crit.e2d.snapshot.internal.delta.Spans;
+import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Span;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**

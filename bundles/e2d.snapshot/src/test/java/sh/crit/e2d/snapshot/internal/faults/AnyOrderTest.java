@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.owner.Claimant;
 import sh.crit.e2d.internal.owner.Party;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Backups;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /**
  * Writes, leases, backups on any node, changes of the leader, restarts, nodes that cannot write and

@@ -22,7 +22,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.snapshot.Snapshots;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** A node with {@code snapshot.interval: auto} and all its schedules. */
 @ExtendWith(Quiet.class)

@@ -129,7 +129,7 @@ class CopiedChainTest {
   @Test
   void theNewestStateIsCopiedWhicheverBackupItFollows() throws Exception {
     prepare(forms().get(0));
-    sh.crit.e2d.snapshot.internal.delta.Recorder recorder = world.recorder();
+    sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder recorder = world.recorder();
     recorder.turn(true);
     BackupView fresh = world.backup();
     world.change();

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** Backups and changes were stored while the clock was ten hours ahead. */
 @ExtendWith(Quiet.class)

@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
-import sh.crit.e2d.snapshot.internal.delta.Chains;
-import sh.crit.e2d.snapshot.internal.delta.ChunkMerger;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.spi.storage.StoredObject;
 

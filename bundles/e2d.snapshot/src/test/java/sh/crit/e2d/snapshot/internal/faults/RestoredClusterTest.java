@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** A recorder that went on through a restore: its member is of another cluster now. */
 class RestoredClusterTest {

@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
-import sh.crit.e2d.snapshot.internal.delta.Recorder;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** Older data was put back below a chain of changes that had come further. */
 class RolledBackChainTest {

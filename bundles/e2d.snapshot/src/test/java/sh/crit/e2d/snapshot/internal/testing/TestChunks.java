@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
-import sh.crit.e2d.snapshot.internal.delta.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 
 /** Creates chunk stores that spool to the system's temporary directory. */

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.standby.internal.state.ClusterRole;

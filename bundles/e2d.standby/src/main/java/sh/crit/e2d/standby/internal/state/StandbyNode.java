@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 
 /** The node, for all that has to do with standbys. Any thread. */
 public interface StandbyNode {

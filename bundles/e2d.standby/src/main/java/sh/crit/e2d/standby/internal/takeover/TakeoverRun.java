@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.internal.order.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOrder;
 import sh.crit.e2d.standby.internal.follow.ChangeApplier;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;

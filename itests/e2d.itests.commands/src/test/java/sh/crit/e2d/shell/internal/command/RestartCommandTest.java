@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.core.internal.osgi.Nodes;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.order.OrderView;
+import sh.crit.e2d.internal.operation.OrderView;
 import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.shell.internal.FakeNodes;

@@ -1,0 +1,111 @@
+package sh.crit.e2d.core.internal.engine.discovery;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.RecoveryBallot;
+
+/**
+ * Keeps a waiting node within its cloud's rate limit. The node polls every five seconds for a
+ * minute after each change, and then at the provider's longer interval. Without a quorum it never
+ * acts on an answer that this has left stale. Used on the decision thread only.
+ */
+public final class DiscoveryPace {
+  public static final Duration BUSY = Duration.ofSeconds(5);
+  public static final Duration IDLE = Duration.ofMinutes(1);
+
+  /** The rules ignore a list that is older than 30 seconds. */
+  private static final Duration LONGEST = Duration.ofSeconds(25);
+
+  private static final long BURST_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** A state that returns within this time is no change, so a crash loop uses up no rate limit. */
+  private static final long REPEAT_NANOS = Duration.ofMinutes(20).toNanos();
+
+  private final Map<Circumstances, Long> lastSeen = new HashMap<>();
+  private Duration waitingInterval = BUSY;
+  private long changedNanos;
+  private long waitedNanos;
+  private boolean slow;
+
+  private record Circumstances(
+      boolean quorum,
+      Set<HostPort> reachable,
+      Set<HostPort> discovered,
+      Set<CloudMachine> machines) {
+    static Circumstances of(Observation seen, List<NodeInfo> heard) {
+      return new Circumstances(
+          seen.cluster().value().isPresent(),
+          heard.stream().map(NodeInfo::gossip).collect(Collectors.toSet()),
+          Set.copyOf(seen.peers().discovered().value().orElse(List.of())),
+          Set.copyOf(seen.peers().platform().machines().value().orElse(List.of())));
+    }
+  }
+
+  /** Takes the interval that the provider asks for. */
+  public void limitTo(Duration interval) {
+    waitingInterval = interval.compareTo(LONGEST) < 0 ? interval : LONGEST;
+  }
+
+  public boolean isLimited() {
+    return waitingInterval.compareTo(BUSY) > 0;
+  }
+
+  /**
+   * Sets the pace for one round.
+   *
+   * @param waits whether this node is short of its goal, or misses a member
+   */
+  public void follow(Observation seen, List<NodeInfo> heard, boolean waits, long now) {
+    if (waits || lastSeen.isEmpty()) {
+      waitedNanos = now;
+    }
+    // A cluster that was healthy in between reacts to a repeated failure as fast as to the first.
+    long kept = now - waitedNanos > BURST_NANOS ? BURST_NANOS : REPEAT_NANOS;
+    lastSeen.values().removeIf(nanos -> now - nanos > kept);
+    if (lastSeen.put(Circumstances.of(seen, heard), now) == null) {
+      changedNanos = now;
+    }
+    slow = now - changedNanos > BURST_NANOS;
+  }
+
+  /** Returns to the usual intervals for this round. */
+  public void hurry() {
+    slow = false;
+  }
+
+  /** The interval to use now in place of a waiting node's usual one. */
+  public Duration stretch(Duration usual) {
+    return slow && isLimited()
+        ? usual.multipliedBy(waitingInterval.toMillis()).dividedBy(BUSY.toMillis())
+        : usual;
+  }
+
+  /** Whether a node without a quorum would take a step, promise a recovery, or claim the store. */
+  public static boolean needsFreshAnswers(Decision last, Decision next, Observation seen) {
+    if (seen.cluster().value().isPresent()) {
+      return false;
+    }
+    if (next.step().isPresent()) {
+      Step step = next.step().get();
+      // These are urgent, and no list of machines speaks against them.
+      return !(step instanceof Step.StopReplaced || step instanceof Step.StoreRemains);
+    }
+    Optional<RecoveryBallot> promise = next.memory().quorumLoss().promise();
+    boolean promises = promise.isPresent() && !promise.equals(last.memory().quorumLoss().promise());
+    boolean claims =
+        next.reason().equals(SuccessorSigns.CLAIMING) && !next.reason().equals(last.reason());
+    return promises || claims;
+  }
+}

@@ -1,0 +1,56 @@
+package sh.crit.e2d.core.internal.engine.discovery;
+
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a machine from copies of it. A copy may keep the operating system's ID, and containers have
+ * none, so the address counts too.
+ */
+public final class MachineId {
+  private static final Logger LOG = LoggerFactory.getLogger(MachineId.class);
+
+  private MachineId() {}
+
+  /**
+   * Tells this machine from one with the same address, which may come from the same image. If the
+   * result changes, the node has to ask the store's owner first.
+   */
+  public static String fingerprint() {
+    String card = "";
+    try {
+      for (NetworkInterface each :
+          NetworkInterface.networkInterfaces()
+              .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+              .toList()) {
+        byte[] address = each.getHardwareAddress();
+        if (address != null) {
+          card = HexFormat.of().formatHex(address);
+          break;
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("this machine has no network card: {}", e.toString());
+    }
+    return read(Path.of("/etc/machine-id"), read(Path.of("/proc/sys/kernel/hostname"), card));
+  }
+
+  /** Makes a hash, because the operating system's ID must not become known to others. */
+  public static String read(Path file, String host) {
+    String id = "";
+    try {
+      id = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+    } catch (IOException e) {
+      LOG.debug("this machine has no ID: {}", e.toString());
+    }
+    return UUID.nameUUIDFromBytes((id + ' ' + host).getBytes(StandardCharsets.UTF_8)).toString();
+  }
+}

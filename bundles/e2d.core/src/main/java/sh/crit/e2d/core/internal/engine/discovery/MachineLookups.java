@@ -1,0 +1,134 @@
+package sh.crit.e2d.core.internal.engine.discovery;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.api.model.CloudMachine.State;
+import sh.crit.e2d.brain.PlatformReport;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+import sh.crit.e2d.core.internal.engine.observe.FactPoller;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+
+/**
+ * Looks up the machines that the store's record names and the platform's list lacks. Used on the
+ * decision thread only.
+ */
+final class MachineLookups {
+  /**
+   * The interval grows with the number of machines, so a node makes at most 120 lookups an hour.
+   */
+  private static final Duration INTERVAL_PER_MACHINE = Duration.ofSeconds(30);
+
+  /** Shorter than the time that the store's owner has to answer, which passes meanwhile. */
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(8);
+
+  /** A platform calls a machine running long before its node can answer in the store. */
+  private static final Duration BOOT_TIME = Duration.ofMinutes(5);
+
+  private final Scheduler scheduler;
+  private final DiscoveryPace pace;
+  private final Runnable onNews;
+  private final Map<String, Lookup> lookups = new TreeMap<>();
+  private boolean storeWasFree;
+
+  /** See {@link Platform#state}. */
+  interface Source {
+    Optional<State> state(String id) throws E2dException;
+  }
+
+  MachineLookups(Scheduler scheduler, DiscoveryPace pace, Runnable onNews) {
+    this.pace = pace;
+    this.scheduler = scheduler;
+    this.onNews = onNews;
+  }
+
+  /** Selects the machines. No new lookup begins while the platform lists nothing. */
+  void follow(StoreStanding store, List<CloudMachine> listed) {
+    List<String> ids =
+        store.machines().stream()
+            .filter(id -> listed.stream().noneMatch(m -> m.id().equals(id)))
+            .toList();
+    lookups.keySet().retainAll(ids);
+    boolean free = store.verdict() == StoreStanding.Verdict.FREE;
+    if (free && !storeWasFree) {
+      // The owner may be silent because its machines were stopped after the last lookup.
+      lookups.values().removeIf(lookup -> lookup.state == State.RUNNING && !lookup.mayReturn());
+    }
+    storeWasFree = free;
+    if (!listed.isEmpty()) {
+      ids.forEach(id -> lookups.computeIfAbsent(id, Lookup::new));
+    }
+  }
+
+  void clear() {
+    lookups.clear();
+  }
+
+  boolean isStale() {
+    return lookups.values().stream().anyMatch(lookup -> lookup.answers.isStale());
+  }
+
+  void poll(Source source) {
+    Duration interval = INTERVAL_PER_MACHINE.multipliedBy(lookups.size());
+    for (Lookup lookup : lookups.values()) {
+      Duration usual = lookup.isPending() ? RETRY_INTERVAL : interval;
+      lookup.answers.poll(
+          usual, lookup.isPending() ? usual : pace.stretch(usual), () -> source.state(lookup.id));
+    }
+  }
+
+  PlatformReport.Unlisted report() {
+    return new PlatformReport.Unlisted(
+        lookups.values().stream()
+            .filter(Lookup::mayReturn)
+            .map(lookup -> new CloudMachine(lookup.id, "", "", lookup.state))
+            .toList(),
+        lookups.values().stream().filter(Lookup::isPending).map(lookup -> lookup.id).toList());
+  }
+
+  private final class Lookup {
+    private final String id;
+    private final FactPoller<Optional<State>> answers =
+        new FactPoller<>(scheduler, "machine", this::answered);
+    private long pendingUntil = scheduler.nanos() + ANSWER_TIMEOUT.toNanos();
+    private long bootsUntil = scheduler.nanos();
+
+    /** The last answer, which outlasts failures. GONE also stands for an unknown machine. */
+    private State state = State.GONE;
+
+    Lookup(String id) {
+      this.id = id;
+    }
+
+    private void answered() {
+      answers.fact().value().ifPresent(answer -> enter(answer.orElse(State.GONE)));
+      onNews.run();
+    }
+
+    private void enter(State next) {
+      if (isDown()) {
+        bootsUntil = scheduler.nanos() + BOOT_TIME.toNanos();
+      }
+      state = next;
+      pendingUntil = scheduler.nanos();
+    }
+
+    private boolean isDown() {
+      return state == State.STOPPED || state == State.STARTING;
+    }
+
+    boolean mayReturn() {
+      return isDown() || (state == State.RUNNING && scheduler.nanos() - bootsUntil < 0);
+    }
+
+    boolean isPending() {
+      return scheduler.nanos() - pendingUntil < 0;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package sh.crit.e2d.core.internal.engine.discovery;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.core.internal.engine.observe.MemberNames;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.spi.discovery.PartialAnswer;
+
+/**
+ * Lets gossip contact the peers of a partial answer, beside those of the last complete one, so that
+ * a node can join their cluster. If discovery has never answered, gossip also contacts the members
+ * in this node's data, because discovery may depend on their cluster. The question fails all the
+ * same: to the rules, who else there is stays unknown. One question at a time.
+ */
+public final class SeedingDiscovery implements Discovery {
+  private final Discovery discovery;
+  private final Consumer<List<HostPort>> seeds;
+  private volatile List<HostPort> complete = List.of();
+  private volatile List<Member> members = List.of();
+  private volatile int gossipPort;
+
+  public SeedingDiscovery(Discovery discovery, Consumer<List<HostPort>> seeds) {
+    this.discovery = discovery;
+    this.seeds = seeds;
+  }
+
+  /** Tells the members in this node's data, whose nodes mostly have the same port as this one. */
+  public void members(List<Member> inData, int ownPort) {
+    gossipPort = ownPort;
+    members = inData;
+  }
+
+  private Stream<HostPort> atMembers() {
+    return members.stream()
+        .flatMap(member -> member.peerUrls().stream())
+        .map(url -> new HostPort(MemberNames.address(url).host(), gossipPort));
+  }
+
+  @Override
+  public List<HostPort> ask() throws E2dException {
+    try {
+      complete = discovery.ask();
+      return complete;
+    } catch (E2dException e) {
+      List<HostPort> some =
+          Stream.concat(
+                  PartialAnswer.of(e).peers().stream(),
+                  complete.isEmpty() ? atMembers() : Stream.empty())
+              .toList();
+      if (!some.isEmpty()) {
+        seeds.accept(Stream.concat(complete.stream(), some.stream()).distinct().toList());
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+
+/**
+ * Finds a node that should continue a cluster instead of this one. Of any two nodes that hear each
+ * other, at most one may continue, so that the cluster never splits in two.
+ */
+public final class CompetingNodes {
+  private CompetingNodes() {}
+
+  /** The nodes heard at that time or later. */
+  public static List<NodeInfo> heardSince(long nanos, List<PeerSighting> sightings) {
+    return sightings.stream().filter(s -> s.heardNanos() >= nanos).map(PeerSighting::info).toList();
+  }
+
+  /**
+   * Finds a node that forbids it, without comparing the logs, which is possible only after the
+   * local etcd has stopped.
+   *
+   * @param peerUrl this node's own
+   * @return one line with what to do; empty if there is none
+   */
+  public static Optional<String> inTheWay(
+      DataDescriptor own, String peerUrl, List<NodeInfo> present) {
+    return others(peerUrl, present).flatMap(p -> inTheWay(own, p).stream()).findFirst();
+  }
+
+  /**
+   * Finds a node that forbids it, and also compares the logs. The local data must be read from
+   * disk, because a running etcd does not report the term of its last entry.
+   *
+   * @param peerUrl this node's own
+   * @return one line with what to do; empty if there is none
+   */
+  public static Optional<String> fresher(
+      DataDescriptor own, String peerUrl, List<NodeInfo> present) {
+    return inTheWay(own, peerUrl, present)
+        .or(() -> others(peerUrl, present).flatMap(p -> fresher(own, p).stream()).findFirst());
+  }
+
+  /**
+   * Excludes messages of this node's earlier instances, which peers may pass on. They have this
+   * node's address. The address at which the member is listed does not help, because the data here
+   * may be a copy.
+   */
+  private static Stream<NodeInfo> others(String peerUrl, List<NodeInfo> present) {
+    return present.stream().filter(p -> !p.peerUrl().equals(peerUrl));
+  }
+
+  private static Optional<String> inTheWay(DataDescriptor own, NodeInfo peer) {
+    DataDescriptor data = peer.data();
+    if (data.state() == DataDescriptor.State.UNKNOWN) {
+      return Optional.of(
+          "the data of "
+              + peer.name()
+              + " is not known at the moment; try again shortly, or stop that node");
+    }
+    if (!isSame(own, data) || !peer.etcdRunning()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        peer.status() == NodeStatus.RUNNING
+            ? "the cluster is served by " + peer.name() + ", so nothing is lost"
+            : "etcd runs on " + peer.name() + "; stop that node, so that its log can be compared");
+  }
+
+  private static Optional<String> fresher(DataDescriptor own, NodeInfo peer) {
+    DataDescriptor data = peer.data();
+    if (!isSame(own, data)) {
+      return Optional.empty();
+    }
+    if (data.memberId() == own.memberId()) {
+      return Optional.of(
+          peer.name()
+              + " at "
+              + peer.peerUrl()
+              + " holds data of the same member; decide which copy is right, stop the other node"
+              + " and move its data directory away");
+    }
+    int order = Long.compare(data.lastTerm(), own.lastTerm());
+    order = order == 0 ? Long.compare(data.index(), own.index()) : order;
+    if (order > 0) {
+      return Optional.of(
+          peer.name() + " holds more recent data (" + entry(data) + "); run the command there");
+    }
+    boolean first = Long.compareUnsigned(data.memberId(), own.memberId()) < 0;
+    return order == 0 && first
+        ? Optional.of(
+            peer.name()
+                + " holds the same data ("
+                + entry(data)
+                + ") and has the lower member ID; run the command there, or stop that node")
+        : Optional.empty();
+  }
+
+  private static boolean isSame(DataDescriptor own, DataDescriptor data) {
+    return data.isIntact() && data.clusterId() == own.clusterId();
+  }
+
+  /**
+   * The last log entry in words. A running etcd reports its current term instead of that of its
+   * last entry.
+   */
+  public static String entry(DataDescriptor data) {
+    long term = data.lastTerm() == 0 ? data.term() : data.lastTerm();
+    return "entry " + data.index() + " of term " + term;
+  }
+}

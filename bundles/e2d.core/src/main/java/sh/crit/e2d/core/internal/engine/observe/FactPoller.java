@@ -1,0 +1,122 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.core.internal.engine.EngineErrors;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+
+/**
+ * Keeps one fact up to date. It asks outside the decision thread, one question at a time, again
+ * after an interval or on request, and drops answers that are outdated. Used on the decision thread
+ * only.
+ *
+ * @param <T> the type of the fact
+ */
+public final class FactPoller<T> {
+  private final Scheduler scheduler;
+  private final String source;
+  private final Runnable onNews;
+  private Fact<T> fact;
+  private boolean lasting;
+  private boolean asking;
+  private boolean postponed;
+  private boolean again = true;
+  private long generation;
+  private long askedNanos;
+
+  /**
+   * @param onNews called on the decision thread after an answer that differs from the last, or was
+   *     requested by {@link #refresh}
+   */
+  public FactPoller(Scheduler scheduler, String source, Runnable onNews) {
+    this.scheduler = scheduler;
+    this.source = source;
+    this.onNews = onNews;
+    this.fact = Fact.Unknown.failed("not checked yet", source, scheduler.nanos());
+  }
+
+  /** Says that an answer takes as long as the data is large. */
+  public FactPoller<T> lasting() {
+    lasting = true;
+    return this;
+  }
+
+  public Fact<T> fact() {
+    return fact;
+  }
+
+  /**
+   * Asks if the interval has passed.
+   *
+   * @param interval the current interval since the last question; a shorter one takes effect at
+   *     once
+   */
+  public void poll(Duration interval, Callable<T> question) {
+    long now = scheduler.nanos();
+    if (!isDue(interval)) {
+      return;
+    }
+    boolean awaited = again || postponed;
+    long asked = generation;
+    Consumer<Scheduler.Result<T>> then = result -> answer(asked, now, result, awaited);
+    if (lasting) {
+      scheduler.call(source, question, then);
+    } else {
+      scheduler.callBrief(source, question, then);
+    }
+    asking = true;
+    again = false;
+    askedNanos = now;
+  }
+
+  /** Asks at a longer interval than usual, to stay within a rate limit. */
+  public void poll(Duration usual, Duration stretched, Callable<T> question) {
+    if (!asking && !isDue(stretched)) {
+      postponed = isDue(usual);
+    }
+    poll(stretched, question);
+  }
+
+  /** Whether the value would have been replaced by now at the usual interval. */
+  public boolean isStale() {
+    return postponed && fact.value().isPresent();
+  }
+
+  public boolean isAsking() {
+    return asking;
+  }
+
+  public boolean isDue(Duration interval) {
+    return !asking && (again || scheduler.nanos() - askedNanos >= interval.toNanos());
+  }
+
+  /** A fact is dated by its question, so its age is never understated. */
+  private void answer(long asked, long since, Scheduler.Result<T> result, boolean awaited) {
+    asking = false;
+    postponed = false;
+    Fact<T> before = fact;
+    if (asked == generation) {
+      fact =
+          result.ok()
+              ? new Fact.Known<>(result.value(), source, since)
+              : Fact.Unknown.failed(EngineErrors.line(result.failure()), source, since);
+    }
+    if (awaited || again || !fact.saysTheSame(before)) {
+      onNews.run();
+    }
+  }
+
+  /** Makes the next poll ask again. */
+  public void refresh() {
+    again = true;
+  }
+
+  /** Forgets the fact and drops the pending answer, because something has changed. */
+  public void reset(Fact<T> now) {
+    generation++;
+    fact = now;
+    again = true;
+  }
+}

@@ -1,0 +1,130 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+
+/** The members of this node's cluster, and what their nodes say of the store's owner. */
+public final class MemberNodes {
+  private final EngineState at;
+  private final long cluster;
+  private final long presentSince;
+
+  /** For the cluster of this node's data, which is 0 without data. */
+  public MemberNodes(EngineConfig config, EngineState at, long cluster) {
+    this.at = at;
+    this.cluster = cluster;
+    this.presentSince = at.atNanos() - config.spec().presence().toNanos();
+  }
+
+  /** The cluster, if it has a quorum and this node's etcd runs in it. */
+  public Optional<ClusterReading> quorum() {
+    Observation seen = at.seen();
+    return seen.cluster()
+        .value()
+        .filter(c ->
+            seen.etcd().running()
+                && c.clusterId() == cluster
+                && c.members().stream().anyMatch(this::isSelf));
+  }
+
+  public List<Member> members() {
+    return quorum()
+        .map(ClusterReading::members)
+        .or(() -> at.seen().etcd().data().value().map(DataDescriptor::members))
+        .orElse(List.of());
+  }
+
+  public boolean isSelf(Member member) {
+    return at.seen()
+        .etcd()
+        .data()
+        .value()
+        .filter(DataDescriptor::isIntact)
+        .map(data -> data.memberId() == member.id())
+        .orElseGet(() -> member.isAt(at.seen().self().peerUrl()));
+  }
+
+  /** The last message of another member's node, however old it is. */
+  public Optional<NodeInfo> lastHeard(Member member) {
+    return sighting(member).map(PeerSighting::info);
+  }
+
+  private Optional<PeerSighting> sighting(Member member) {
+    return at.seen().peers().sightings().stream()
+        .filter(s -> !isSelf(member) && holds(s.info(), member))
+        .max(
+            Comparator.comparing((PeerSighting s) -> member.isAt(s.info().peerUrl()))
+                .thenComparingLong(PeerSighting::heardNanos));
+  }
+
+  private boolean holds(NodeInfo node, Member member) {
+    return node.data().isOf(cluster, member.id())
+        || (node.data().state() == DataDescriptor.State.UNKNOWN && member.isAt(node.peerUrl()));
+  }
+
+  /** All nodes that were heard lately, whatever data they have. */
+  public Stream<NodeInfo> present() {
+    return CompetingNodes.heardSince(presentSince, at.seen().peers().sightings()).stream();
+  }
+
+  /** The other members' nodes that were heard lately. */
+  public Stream<NodeInfo> others() {
+    return members().stream().flatMap(member -> presentAs(member).stream());
+  }
+
+  private Optional<NodeInfo> presentAs(Member member) {
+    return sighting(member)
+        .filter(s -> s.heardNanos() >= presentSince)
+        .map(PeerSighting::info)
+        .filter(node -> node.data().isOf(cluster));
+  }
+
+  /** The first text of this kind that another member sends. */
+  public Optional<String> told(Function<OwnerInfo, String> what) {
+    return others()
+        .flatMap(node -> node.owner().stream())
+        .map(what)
+        .filter(text -> !text.isEmpty())
+        .findFirst();
+  }
+
+  public boolean isAnyOther(OwnerInfo.State state) {
+    return others().flatMap(node -> node.owner().stream()).anyMatch(info -> info.state() == state);
+  }
+
+  /** Whether most voters are in one of these states, given this node's own. */
+  public boolean isMajority(Set<OwnerInfo.State> states, OwnerInfo.State own) {
+    List<Member> voters = members().stream().filter(member -> !member.learner()).toList();
+    long count =
+        voters.stream()
+            .map(m ->
+                isSelf(m)
+                    ? Optional.of(own)
+                    : presentAs(m).flatMap(NodeInfo::owner).map(OwnerInfo::state))
+            .flatMap(Optional::stream)
+            .filter(states::contains)
+            .count();
+    return count > voters.size() / 2;
+  }
+
+  /** The other clusters whose data the present nodes have. */
+  public Stream<Long> strangers() {
+    return present()
+        .map(NodeInfo::data)
+        .filter(data -> data.isIntact() && data.clusterId() != cluster)
+        .map(DataDescriptor::clusterId);
+  }
+}

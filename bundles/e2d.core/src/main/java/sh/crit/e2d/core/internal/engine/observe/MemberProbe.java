@@ -1,0 +1,42 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+
+/**
+ * Finds out whether a member's etcd is alive. It may vote although its client port is closed, as on
+ * a standby whose e2d is down, or behind a firewall.
+ *
+ * @param proxied whether e2d serves the client ports of the cluster
+ */
+public record MemberProbe(EtcdCluster client, long clusterId, boolean proxied) {
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  public static MemberProbe of(EngineParts parts, long clusterId) {
+    return new MemberProbe(parts.cluster(), clusterId, parts.process().isReadOnly());
+  }
+
+  /** The peer port does not tell which member answers, so it is asked last. */
+  public boolean answers(Member member) {
+    List<Long> found =
+        member.clientUrls().stream().flatMap(url -> memberAt(url, member.id()).stream()).toList();
+    return found.isEmpty()
+        ? client.answersPeers(member, clusterId, proxied)
+        : found.contains(member.id());
+  }
+
+  /** Returns who answers at a client URL. An error counts as an answer of the expected member. */
+  private Optional<Long> memberAt(String url, long expected) {
+    try {
+      return Optional.of(client.status(url, DEADLINE).memberId());
+    } catch (E2dException e) {
+      return e.code() == ErrorCode.UNREACHABLE ? Optional.empty() : Optional.of(expected);
+    }
+  }
+}

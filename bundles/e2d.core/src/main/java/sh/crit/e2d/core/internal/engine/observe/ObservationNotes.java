@@ -1,0 +1,20 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.step.Recoveries;
+
+/** What a node saves because it observed it, not because it decided it. */
+public final class ObservationNotes {
+  private ObservationNotes() {}
+
+  /** Adds what must be known after a restart. Returns the same state if that has not changed. */
+  public static NodeState of(NodeState state, Observation seen) {
+    boolean held =
+        seen.etcd().data().value().filter(d -> d.isIntact() && d.index() > 0).isPresent();
+    // A removal, or an order to found an empty cluster, concerns only a node without data.
+    NodeState noted =
+        held ? state.withHeldData(true).withRemovedBy(0).withStartEmpty(false) : state;
+    return Recoveries.newlyReported(noted, seen).map(noted::withRecoveries).orElse(noted);
+  }
+}

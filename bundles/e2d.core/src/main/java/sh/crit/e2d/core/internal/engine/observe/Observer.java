@@ -1,0 +1,347 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.LocalNode;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.discovery.DiscoveryPace;
+import sh.crit.e2d.core.internal.engine.discovery.PlatformPoller;
+import sh.crit.e2d.core.internal.engine.discovery.SeedingDiscovery;
+import sh.crit.e2d.core.internal.engine.owner.OwnerPoller;
+import sh.crit.e2d.core.internal.engine.step.DataRefusals;
+import sh.crit.e2d.core.internal.engine.step.Restorer;
+import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+
+/**
+ * Keeps everything that an engine observes up to date in the background. Used on the decision
+ * thread only.
+ */
+public final class Observer {
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(500);
+
+  private static final Duration STORE = Duration.ofSeconds(10);
+
+  private final EngineParts parts;
+  private final Runnable onNews;
+  private final DataPoller data;
+  private final ClusterPoller cluster;
+  private final HeartbeatPoller heartbeat;
+  private final SeedingDiscovery discovery;
+  private final FactPoller<List<HostPort>> discovered;
+  private final FactPoller<BackupState> backup;
+  private final RestoreOffers offers;
+  private final SuccessorPoller successors;
+  private final OwnerPoller owner;
+  private final PlatformPoller platform;
+  private final DiscoveryPace pace = new DiscoveryPace();
+  private final String clientUrl;
+  private final DataRefusals refusals;
+  private final StoreReading storeReading = new StoreReading();
+  private EtcdProcessState process;
+  private boolean readsBackups;
+  private boolean memberUnheard;
+  private boolean waits = true;
+  private boolean ownerLives;
+
+  /** Whether the last answer of the backup store was a failure. */
+  private volatile boolean storeFailed;
+
+  /**
+   * Observes nothing but the process at first.
+   *
+   * @param onNews called on the decision thread after each answer that a decision waits for
+   */
+  public Observer(EngineConfig config, EngineParts parts, Runnable onNews) {
+    this(config, parts, onNews, new DataRefusals(), new OwnerPoller(parts, onNews));
+  }
+
+  private Observer(
+      EngineConfig config,
+      EngineParts parts,
+      Runnable onNews,
+      DataRefusals refusals,
+      OwnerPoller owner) {
+    this.owner = owner;
+    this.parts = parts;
+    this.refusals = refusals;
+    this.onNews = onNews;
+    this.clientUrl = config.clientUrl();
+    this.data = new DataPoller(parts, config.clientUrl(), onNews);
+    this.cluster = new ClusterPoller(parts, config.clientUrl(), onNews);
+    this.heartbeat = new HeartbeatPoller(parts);
+    this.discovery = new SeedingDiscovery(parts.discovery(), seeds -> parts.gossip().seeds(seeds));
+    this.discovered = new FactPoller<>(parts.scheduler(), "discovery", this::discovered);
+    this.backup = new FactPoller<BackupState>(parts.scheduler(), "backup store", onNews).lasting();
+    this.offers = new RestoreOffers(parts, onNews);
+    this.platform = new PlatformPoller(parts, config.gossip(), pace, discovered, onNews);
+    this.successors = new SuccessorPoller(parts, onNews);
+    EtcdProcessState found = parts.process().state();
+    this.process = refusals.judge(found, found.sinceNanos());
+  }
+
+  /** The observer for a configuration in which etcd may have another address. */
+  public Observer at(EngineConfig changed) {
+    if (changed.clientUrl().equals(clientUrl)) {
+      return this;
+    }
+    Observer next = new Observer(changed, parts, onNews, refusals, owner);
+    data.fact().value().ifPresent(next::begin);
+    return next;
+  }
+
+  /** Sets the data that was read before. */
+  public void begin(DataDescriptor read) {
+    data.begin(read);
+  }
+
+  private void discovered() {
+    discovered.fact().value().ifPresent(parts.gossip()::seeds);
+    onNews.run();
+  }
+
+  /** Checks whether etcd was started or has stopped, which makes other facts outdated. */
+  public void readProcessState() {
+    EtcdProcessState now = parts.process().state();
+    if (now.running() == process.running() && now.sinceNanos() == process.sinceNanos()) {
+      return;
+    }
+    if (now.running()) {
+      data.started();
+      storeFailed = false;
+      // From now on there are new backups, so the store must be read again when one is needed.
+      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", now.sinceNanos()));
+    } else {
+      data.changed();
+    }
+    cluster.refresh();
+    process = refusals.judge(now, data.answeredNanos());
+  }
+
+  EtcdProcessState process() {
+    return process;
+  }
+
+  public Fact<DataDescriptor> data() {
+    return data.fact();
+  }
+
+  public boolean isCorruptionReported() {
+    return process.running() && data.isCorruptionReported();
+  }
+
+  /** To be called when a step has changed the directory. */
+  public void dataChanged() {
+    data.changed();
+  }
+
+  /** Makes the next poll read the cluster again. */
+  public void refreshCluster() {
+    cluster.refresh();
+  }
+
+  /** Makes the next poll ask the local etcd for its leader again. */
+  public void refreshLeader() {
+    data.refresh();
+  }
+
+  /** Gives the cluster more time to answer while a member is known to be slow. */
+  public void allowFor(List<Ailment> ailments) {
+    cluster.bePatient(
+        ailments.stream()
+            .anyMatch(a -> a.cause() == Cause.SLOW_DISK || a.cause() == Cause.LACKS_PROCESSOR));
+  }
+
+  /** Makes the next poll ask discovery again. */
+  public void refreshDiscovery() {
+    discovered.refresh();
+    platform.refresh();
+  }
+
+  public Observation observe(
+      LocalNode self,
+      EngineConfig config,
+      NodeState state,
+      Optional<Observation.StepReport> lastStep) {
+    Fact<StoreStanding> standing = owner.standing(config, state, data.fact());
+    rereadAfterOwner(standing);
+    platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
+    List<PeerSighting> heard = parts.gossip().sightings();
+    Observation seen =
+        new Observation(
+            self,
+            new Observation.LocalEtcd(
+                process, data.fact(), parts.vitals().vitals(), data.leaderId()),
+            state,
+            new Observation.Peers(
+                discovered.fact(),
+                process.running() ? offers.believed(heard, state, config) : heard,
+                heartbeat.heartbeats(),
+                successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
+                platform.report()),
+            cluster.fact(),
+            backup(config, state),
+            lastStep,
+            parts.scheduler().wallClock().toEpochMilli());
+    pace.limitTo(platform.waitingInterval());
+    if (pace.isLimited()) {
+      pace.follow(seen, parts.heard(), waits, parts.scheduler().nanos());
+    }
+    return seen;
+  }
+
+  /** Whether an answer of the cloud is older than usual because of its rate limit. */
+  public boolean isDiscoveryStale() {
+    return discovered.isStale() || platform.isStale();
+  }
+
+  /** Makes the next poll replace the stale answers. */
+  public void hurryDiscovery() {
+    pace.hurry();
+  }
+
+  /** An owner that lived until now may have stored more since the last reading. */
+  private void rereadAfterOwner(Fact<StoreStanding> standing) {
+    boolean lived = ownerLives;
+    ownerLives =
+        standing.value().filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN).isPresent();
+    if (lived && !ownerLives) {
+      backup.reset(Fact.Unknown.failed("not checked yet", "backup store", standing.atNanos()));
+    }
+  }
+
+  private Fact<BackupState> backup(EngineConfig config, NodeState state) {
+    long now = parts.scheduler().nanos();
+    if (state.startEmpty()) {
+      return new Fact.Known<>(BackupState.DISREGARDED, "the operator", now);
+    }
+    if (config.backupUrl().isEmpty()) {
+      return new Fact.Known<>(BackupState.NOT_CONFIGURED, "configuration", now);
+    }
+    Fact<BackupState> fact = backup.fact();
+    boolean reading = readsBackups && !storeFailed && fact.value().isEmpty();
+    if (storeReading.hangs(reading, reading ? parts.restorer().progress() : 0, now)) {
+      return Fact.Unknown.failed(StoreReading.HANGS, fact.source(), fact.atNanos());
+    }
+    return reading
+        ? new Fact.Unknown<>(BackupState.STILL_READ, fact.source(), fact.atNanos(), true)
+        : fact;
+  }
+
+  private BackupState askStore(EngineConfig config) throws E2dException {
+    try {
+      BackupState state = readStore();
+      storeFailed = false;
+      return state.in(config.sharedStore());
+    } catch (E2dException | RuntimeException | Error e) {
+      storeFailed = parts.restorer().isReady();
+      throw e;
+    }
+  }
+
+  /** A state that waits for the operator is announced, so that no node restores a lesser one. */
+  private BackupState readStore() throws E2dException {
+    Restorer restorer = parts.restorer();
+    try {
+      BackupState state = restorer.newest().map(BackupState::holds).orElse(BackupState.EMPTY);
+      return restorer.choice().filter(BackupState.Choice::made).map(state::with).orElse(state);
+    } catch (E2dException e) {
+      return restorer
+          .choice()
+          .filter(asked -> asked.why().equals(e.getMessage()))
+          .map(asked -> BackupState.holds(asked.newest()).with(asked))
+          .filter(BackupState::awaitsChoice)
+          .orElseThrow(() -> e);
+    }
+  }
+
+  /** Makes the next poll ask the store again. */
+  public void refreshBackup() {
+    backup.refresh();
+  }
+
+  /**
+   * The store is read only when this node has no data to continue with, or the nodes have too
+   * little.
+   */
+  private void pollBackup(EngineConfig config, boolean majorityLost) {
+    boolean nothingElse =
+        data.fact().value().filter(DataDescriptor::isAbsent).isPresent()
+            && cluster.fact().value().isEmpty()
+            && parts.heard().stream().noneMatch(p -> p.status() == NodeStatus.RUNNING);
+    readsBackups = !process.running() && (majorityLost || nothingElse);
+    if (readsBackups && !config.backupUrl().isEmpty()) {
+      backup.poll(STORE, () -> askStore(config));
+    }
+  }
+
+  /**
+   * Asks for the facts that are due.
+   *
+   * @param atGoal whether nothing is left to do, so that longer intervals are enough
+   * @param busy whether a step is in progress, which may be changing the data
+   * @param majorityLost whether the cluster must be recovered from the remaining data
+   */
+  public void poll(
+      EngineConfig config, String name, boolean atGoal, boolean busy, boolean majorityLost) {
+    if (!busy) {
+      data.poll(process.running(), owner.isStartedFirst(), atGoal, name, cluster.members());
+    }
+    cluster.poll(
+        atGoal ? idleInterval(config) : BUSY_INTERVAL,
+        process.running(),
+        data.fact().value(),
+        parts.gossip().sightings());
+    List<NodeInfo> heard = parts.heard();
+    List<Member> unheard =
+        cluster.members().stream()
+            .filter(m ->
+                !m.isAt(config.peerUrl()) && heard.stream().noneMatch(p -> m.isAt(p.peerUrl())))
+            .toList();
+    heartbeat.poll(
+        cluster.fact().value(), data.fact().value().filter(any -> process.running()), unheard);
+    pollBackup(config, majorityLost);
+    data.fact().value().ifPresent(own -> discovery.members(own.members(), config.gossip().port()));
+    memberUnheard = !unheard.isEmpty();
+    waits = !atGoal || memberUnheard;
+    Duration usual = waits ? DiscoveryPace.BUSY : DiscoveryPace.IDLE;
+    discovered.poll(usual, waits ? pace.stretch(usual) : usual, discovery::ask);
+  }
+
+  /** Asks for the facts that this decision waits for, and tells the platform its result. */
+  public void pollAfter(EngineConfig config, EngineState at) {
+    successors.poll(config, at);
+    owner.poll(config, at);
+    platform.poll(config, at, memberUnheard);
+  }
+
+  public OwnerPoller owner() {
+    return owner;
+  }
+
+  public PlatformPoller platform() {
+    return platform;
+  }
+
+  /** Frequent enough that a reading never expires. */
+  private static Duration idleInterval(EngineConfig config) {
+    Duration most = Duration.ofNanos(config.spec().readingLifetime().toNanos() / 3);
+    return config.healthCheckInterval().compareTo(most) < 0 ? config.healthCheckInterval() : most;
+  }
+}

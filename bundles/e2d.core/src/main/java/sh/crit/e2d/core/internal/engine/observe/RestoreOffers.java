@@ -1,0 +1,138 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby;
+
+/**
+ * Checks the orders to restore that other nodes tell of. Such an order stops this node's etcd, and
+ * on gossip that is not secured anybody can tell of one. There it counts only while the cluster's
+ * lock is held for it, which takes the right to write to etcd.
+ *
+ * <p>Without a caKey, a node accepts only the orders restore, follow and defrag --all from other
+ * nodes, and a stranger can still interfere with a real one. A cluster with an alarm cannot record
+ * the order. With TLS, it is then refused. Without TLS, or in a fenced cluster, the nodes obey it
+ * unchecked. A node that restarts in the meantime may be unable to check the order, which is then
+ * withdrawn after a minute.
+ */
+public final class RestoreOffers {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreOffers.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+
+  private final EngineParts parts;
+  private final FactPoller<List<Rewind>> confirmed;
+  private boolean warned;
+
+  /**
+   * Used on the decision thread only.
+   *
+   * @param onNews called there after an answer of etcd
+   */
+  RestoreOffers(EngineParts parts, Runnable onNews) {
+    this.parts = parts;
+    this.confirmed = new FactPoller<>(parts.scheduler(), "restore order", onNews);
+  }
+
+  /** The change that the lock is taken for. */
+  public static String change(String backup) {
+    return "restore " + backup;
+  }
+
+  /**
+   * Whether an order needs no lock, in a cluster that can write none. A fenced cluster must be able
+   * to follow its successor, and without TLS the ports of etcd are as open as the gossip.
+   */
+  public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
+    List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();
+    boolean open = config.peerUrl().startsWith("http:");
+    return !EtcdStandby.fences(problems).isEmpty()
+        || (open && problems.stream().anyMatch(problem -> problem.contains("alarm:")));
+  }
+
+  /** What the peers say, without the orders that this node's running etcd has not confirmed. */
+  List<PeerSighting> believed(List<PeerSighting> heard, NodeState state, EngineConfig config) {
+    if (parts.gossip().state().secured()) {
+      return heard;
+    }
+    List<Rewind> offers =
+        heard.stream()
+            .flatMap(peer -> peer.info().rewind().stream())
+            .filter(offer -> !offer.decided() && state.rewind().filter(offer::isSame).isEmpty())
+            .toList();
+    if (offers.isEmpty()) {
+      confirmed.reset(Fact.Unknown.failed("no restore was requested", "gossip", 0));
+      warned = false;
+      return heard;
+    }
+    confirmed.poll(INTERVAL, () -> confirm(offers, config));
+    List<Rewind> real = confirmed.fact().value().orElse(List.of());
+    List<Rewind> doubtful = offers.stream().filter(offer -> !real.contains(offer)).toList();
+    if (!warned && !doubtful.isEmpty() && confirmed.fact().value().isPresent()) {
+      warned = true;
+      LOG.warn(
+          "a restore command received by gossip is ignored until etcd"
+              + " confirms it; set caKey to authenticate gossip");
+    }
+    return heard.stream()
+        .map(peer ->
+            peer.info().rewind().filter(doubtful::contains).isPresent() ? withoutOrder(peer) : peer)
+        .toList();
+  }
+
+  private List<Rewind> confirm(List<Rewind> offers, EngineConfig config) {
+    try {
+      if (needsNoLock(parts.cluster(), config)) {
+        return offers;
+      }
+      String claim = parts.lock().claim(config.clientUrl(), DEADLINE).orElse("");
+      return offers.stream()
+          .filter(offer -> claim.startsWith(ClusterChangeLock.beginOfClaim(change(offer.backup()))))
+          .toList();
+    } catch (E2dException e) {
+      LOG.debug("etcd does not tell who has the lock", e);
+      return List.of();
+    }
+  }
+
+  private static PeerSighting withoutOrder(PeerSighting peer) {
+    NodeInfo was = peer.info();
+    return new PeerSighting(
+        new NodeInfo(
+            was.name(),
+            was.instance(),
+            was.peerUrl(),
+            was.clientUrl(),
+            was.gossip(),
+            was.requiredClusterSize(),
+            was.clusterToken(),
+            was.status(),
+            was.reason(),
+            was.etcdRunning(),
+            was.data(),
+            was.founding(),
+            was.recovery(),
+            was.recoveries(),
+            was.stance(),
+            Optional.empty(),
+            was.letGoBy(),
+            was.backup(),
+            was.vitals(),
+            was.machine(),
+            was.owner()),
+        peer.heardNanos());
+  }
+}

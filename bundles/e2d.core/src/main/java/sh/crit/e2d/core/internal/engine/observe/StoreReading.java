@@ -1,0 +1,34 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.engine.step.Restorer;
+
+/**
+ * Tells a backup store that takes long to read from one that hangs. All nodes wait for the first,
+ * because it may have the newest backup. Used on the decision thread only.
+ */
+final class StoreReading {
+  /** Generous, because going on without a store may lose the writes that only it has. */
+  static final Duration SILENCE = Duration.ofMinutes(30);
+
+  static final String HANGS = "it has not answered for " + HumanText.duration(SILENCE);
+
+  private boolean begun;
+  private long progress;
+  private long movedNanos;
+
+  /**
+   * Whether the store is being read, and has been silent for too long.
+   *
+   * @param current see {@link Restorer#progress}
+   */
+  boolean hangs(boolean reading, long current, long nowNanos) {
+    if (!reading || !begun || current != progress) {
+      movedNanos = nowNanos;
+    }
+    begun = reading;
+    progress = current;
+    return nowNanos - movedNanos > SILENCE.toNanos();
+  }
+}

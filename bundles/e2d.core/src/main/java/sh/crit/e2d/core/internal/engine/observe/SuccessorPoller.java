@@ -1,0 +1,103 @@
+package sh.crit.e2d.core.internal.engine.observe;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.brain.SuccessorSigns.Occupant;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.owner.LoadingPause;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+
+/**
+ * Looks for signs of a successor while a start waits for them. Used on the decision thread only.
+ */
+public final class SuccessorPoller {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** Each has a thread while it is asked. Further ones count as silent. */
+  private static final int MAX_ADDRESSES = 64;
+
+  private final EngineParts parts;
+  private final Runnable onNews;
+  private final LoadingPause loading;
+  private final Map<HostPort, FactPoller<Occupant>> addresses = new LinkedHashMap<>();
+
+  /** Whether discovery has answered. The nodes that it names get their time from then on. */
+  private boolean answered;
+
+  private OptionalLong since = OptionalLong.empty();
+
+  SuccessorPoller(EngineParts parts, Runnable onNews) {
+    this.parts = parts;
+    this.onNews = onNews;
+    this.loading = new LoadingPause(parts.scheduler(), parts.owner().loadedClasses());
+  }
+
+  SuccessorSigns signs(Fact<StoreStanding> store, Set<Long> outranked, boolean startedFirst) {
+    Map<HostPort, Occupant> found = new HashMap<>();
+    addresses.forEach(
+        (address, watch) -> watch.fact().value().ifPresent(there -> found.put(address, there)));
+    // Loading can delay discovery, a probe and gossip. It does not make a probe time out.
+    boolean pending =
+        !answered
+            || found.size() < addresses.size()
+            || found.containsValue(Occupant.NODE)
+            || found.containsValue(Occupant.ETCD);
+    since.ifPresent(began -> since = OptionalLong.of(began + loading.take(pending)));
+    return new SuccessorSigns(
+        found, store, since.orElse(parts.scheduler().nanos()), outranked, startedFirst);
+  }
+
+  /** Asks the addresses that are due, if the decision depends on them. */
+  void poll(EngineConfig config, EngineState at) {
+    if (!at.decision().reason().equals(SuccessorSigns.AWAITED)) {
+      if (at.decision().status() != NodeStatus.STARTING && since.isPresent()) {
+        forget();
+      }
+      return;
+    }
+    List<HostPort> unheard = unheard(at.seen());
+    if (since.isEmpty() || (!answered && at.seen().peers().discovered().value().isPresent())) {
+      since = OptionalLong.of(parts.scheduler().nanos());
+      loading.restart();
+    }
+    answered |= at.seen().peers().discovered().value().isPresent();
+    addresses.keySet().retainAll(unheard);
+    int peerPort = MemberNames.address(config.peerUrl()).port();
+    for (HostPort address : unheard) {
+      addresses
+          .computeIfAbsent(address, any -> new FactPoller<>(parts.scheduler(), "a probe", onNews))
+          .poll(INTERVAL, () -> parts.discovery().probe(address, peerPort));
+    }
+  }
+
+  /** The node waits for something else now, so these findings will be old when they are needed. */
+  private void forget() {
+    since = OptionalLong.empty();
+    addresses.clear();
+  }
+
+  /** Whether discovery has answered, and all the nodes that it names have been heard. */
+  public static boolean hasHeardAll(Observation seen) {
+    return seen.peers().discovered().value().isPresent() && unheard(seen).isEmpty();
+  }
+
+  private static List<HostPort> unheard(Observation seen) {
+    List<HostPort> heard = seen.peers().sightings().stream().map(s -> s.info().gossip()).toList();
+    return seen.peers().discovered().value().orElse(List.of()).stream()
+        .filter(address -> !address.equals(seen.self().gossip()) && !heard.contains(address))
+        .limit(MAX_ADDRESSES)
+        .toList();
+  }
+}

@@ -1,0 +1,146 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.model.CloudMachine;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
+import sh.crit.e2d.core.internal.state.OwnerMemory;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Intent;
+import sh.crit.e2d.internal.owner.Claimant.Role;
+import sh.crit.e2d.internal.owner.Party;
+
+/** Describes this node to the owner of its store. */
+record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
+  /**
+   * Returns what this node is.
+   *
+   * @param lastTerm counts while an etcd without a quorum does not tell its term
+   */
+  Claimant of(OwnerKnowledge known, long lastTerm) {
+    long cluster = known.saved().cluster();
+    Optional<ClusterReading> quorum = nodes.quorum();
+    Role down = cluster == 0 ? Role.EMPTY : Role.DOWN;
+    long term =
+        quorum
+            .map(ClusterReading::term)
+            .or(() -> at.seen().etcd().data().value().map(DataDescriptor::term))
+            .filter(told -> told != 0)
+            .orElse(lastTerm);
+    Map<String, String> machines = new HashMap<>();
+    Map<String, String> fingerprints = new HashMap<>();
+    for (Host host : hosts()) {
+      machines.put(host.address(), host.machine());
+      fingerprints.put(host.address(), host.fingerprint());
+    }
+    fingerprints.put(own().address(), parts.fingerprint());
+    return new Claimant(
+        Party.of(cluster, term, at.seen().self().name()).on(machines),
+        quorum.isPresent() ? Role.SERVING : down,
+        intent(known.saved()),
+        place(cluster, fingerprints),
+        known.past(nodes, parts.home(config.peerUrl())));
+  }
+
+  /** A node that is about to join must not take its own cluster's answer for that of a rival. */
+  private Intent intent(OwnerMemory.Content known) {
+    if (known.stopped()) {
+      return Intent.WATCH;
+    }
+    if (nodes.quorum().isPresent() || at.decision().reason().equals(SuccessorSigns.CLAIMING)) {
+      return Intent.CLAIM;
+    }
+    boolean asks =
+        known.cluster() == 0
+            ? at.decision().situation() == Situation.STORE_OWNED
+            : known.replacedBy().isEmpty();
+    return asks ? Intent.ASK : Intent.WATCH;
+  }
+
+  /** Where a member runs. The member list of a clone still has the addresses of its original. */
+  private record Host(String address, String fingerprint, String machine) {}
+
+  private List<Host> hosts() {
+    return nodes.members().isEmpty()
+        ? Stream.concat(Stream.of(own()), nodes.present().map(this::hostOf)).toList()
+        : nodes.members().stream().flatMap(member -> hostOf(member).stream()).toList();
+  }
+
+  private Host own() {
+    return new Host(
+        parts.address(config.peerUrl()),
+        parts.fingerprint(),
+        at.seen().peers().platform().own().map(CloudMachine::id).orElse(""));
+  }
+
+  private Optional<Host> hostOf(Member member) {
+    if (nodes.isSelf(member)) {
+      return Optional.of(own());
+    }
+    return nodes
+        .lastHeard(member)
+        .map(this::hostOf)
+        .or(() ->
+            member.peerUrls().stream()
+                .findFirst()
+                .map(url -> new Host(parts.address(url), "", machine(url))));
+  }
+
+  private Host hostOf(NodeInfo node) {
+    return new Host(
+        address(node),
+        node.owner().map(OwnerInfo::fingerprint).orElse(""),
+        machine(node.peerUrl()));
+  }
+
+  private String address(NodeInfo node) {
+    return node.owner().map(OwnerInfo::address).orElseGet(() -> parts.address(node.peerUrl()));
+  }
+
+  private String machine(String peerUrl) {
+    return nodes
+        .present()
+        .filter(p -> p.peerUrl().equals(peerUrl))
+        .findFirst()
+        .flatMap(p -> at.seen().peers().platform().at(p.gossip()))
+        .map(CloudMachine::id)
+        .orElse("");
+  }
+
+  private Claimant.Place place(long cluster, Map<String, String> members) {
+    Map<String, String> data = new HashMap<>();
+    nodes
+        .present()
+        .filter(p -> p.data().isIntact() || (p.data().isAbsent() && !p.etcdRunning()))
+        .forEach(p -> data.put(address(p), Party.of(p.data().clusterId(), 0, "").cluster()));
+    data.put(own().address(), Party.of(cluster, 0, "").cluster());
+    // A volume that is kept may run on another machine by now.
+    Set<String> gone =
+        at.seen().peers().platform().machines().value().orElse(List.of()).stream()
+            .filter(m -> m.state() == CloudMachine.State.GONE && !config.spec().keepsVolume())
+            .map(CloudMachine::id)
+            .collect(Collectors.toSet());
+    return new Claimant.Place(
+        own().address(),
+        parts.fingerprint(),
+        data,
+        gone,
+        config.spec().healthTimeout(),
+        parts.boot(),
+        members);
+  }
+}

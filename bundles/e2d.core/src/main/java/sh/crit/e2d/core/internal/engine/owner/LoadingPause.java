@@ -1,0 +1,51 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+
+/**
+ * Pauses a timeout while this node loads classes. Under a CPU limit, loading a cloud's client takes
+ * minutes. A timeout that counted this time would start a replaced cluster before the node has
+ * looked for its successor. Used on the decision thread only.
+ */
+public final class LoadingPause {
+  /** A plugin that keeps loading classes must not hold up a start forever. */
+  private static final Duration LONGEST = Duration.ofMinutes(10);
+
+  private final Scheduler scheduler;
+  private final LongSupplier loadedClasses;
+  private long classes;
+  private long countedNanos;
+  private long pausedNanos;
+
+  public LoadingPause(Scheduler scheduler, LongSupplier loadedClasses) {
+    this.scheduler = scheduler;
+    this.loadedClasses = loadedClasses;
+  }
+
+  /** To be called when the timeout begins. */
+  public void restart() {
+    countedNanos = scheduler.nanos();
+    pausedNanos = 0;
+  }
+
+  /**
+   * Returns the nanoseconds since the last call that the timeout must not count.
+   *
+   * @param pending whether an answer is missing that the loading may delay
+   */
+  public long take(boolean pending) {
+    long now = scheduler.nanos();
+    long elapsed = now - countedNanos;
+    countedNanos = now;
+    if (!pending) {
+      return 0;
+    }
+    long before = classes;
+    classes = loadedClasses.getAsLong();
+    long pause = classes == before ? 0 : Math.min(elapsed, LONGEST.toNanos() - pausedNanos);
+    pausedNanos += pause;
+    return pause;
+  }
+}

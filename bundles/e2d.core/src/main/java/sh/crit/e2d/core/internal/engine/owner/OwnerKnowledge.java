@@ -1,0 +1,225 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
+import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo.State;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.Claimant.Mark;
+
+/**
+ * What a node knows about a replacement of its cluster, and how each event changes that. All
+ * methods are pure.
+ *
+ * @param saved the part that outlasts a restart
+ * @param unlisted whether etcd was started on the owner's record alone
+ * @param outdated whether this node has found that it started after the replacement
+ */
+record OwnerKnowledge(Content saved, boolean unlisted, boolean outdated) {
+  /** The home of a new member until the store confirms it, because it may have joined a clone. */
+  private static final String JOINED = "joined";
+
+  static OwnerKnowledge of(Content saved) {
+    return new OwnerKnowledge(saved, false, false);
+  }
+
+  private OwnerKnowledge with(Content next) {
+    return new OwnerKnowledge(next, unlisted, outdated);
+  }
+
+  /** Whether the record and the listing of backups both name this cluster. */
+  static boolean isOwner(StoreStanding standing) {
+    return standing.verdict() == Verdict.OWNER && standing.finding() != Finding.UNLISTED;
+  }
+
+  boolean isReplaced() {
+    return !saved.replacedBy().isEmpty();
+  }
+
+  boolean isUnchecked() {
+    return saved.startedMillis() != 0;
+  }
+
+  /** The start that a replacement is compared with; 0 if there is none. */
+  long startMillis() {
+    return isUnchecked() ? saved.startedMillis() : saved.coldStartMillis();
+  }
+
+  /** For another store or other data. A clone that restores in place is still a clone. */
+  OwnerKnowledge startingOver(String store, long cluster) {
+    boolean keepsHome =
+        store.equals(saved.store())
+            && cluster != 0
+            && (saved.cluster() != 0 || saved.home().equals(JOINED));
+    return of(Content.of(store, cluster, keepsHome ? saved.home() : ""));
+  }
+
+  OwnerKnowledge joining() {
+    return at(JOINED);
+  }
+
+  OwnerKnowledge at(String home) {
+    return with(saved.servedAt(home, saved.outranked()));
+  }
+
+  /** After a turn in the store. */
+  OwnerKnowledge after(StoreStanding standing) {
+    if (isOwner(standing)) {
+      return cleared();
+    }
+    if (saved.cluster() == 0 || saved.stopped()) {
+      return this;
+    }
+    if (standing.verdict() == Verdict.VACANT) {
+      return of(saved.withTimes(0, 0));
+    }
+    if (standing.verdict() == Verdict.TAKEN && !isReplaced()) {
+      return with(saved.withSuccessor(standing.owner(), false));
+    }
+    return switch (standing.finding()) {
+      case SERVED_THROUGH -> of(saved.withTimes(Long.MAX_VALUE, 0).withColdStart(0));
+      case OUTDATED -> new OwnerKnowledge(saved, unlisted, startMillis() != 0);
+      case COPY -> cleared();
+      case NONE, UNLISTED -> this;
+    };
+  }
+
+  /** After the store or the operator has confirmed this cluster. */
+  OwnerKnowledge cleared() {
+    return of(saved.cleared());
+  }
+
+  /** After the operator has given this cluster the store. */
+  OwnerKnowledge ordered() {
+    return of(saved.cleared().withColdStart(0));
+  }
+
+  /** Whether this decision starts etcd without a running quorum. */
+  boolean startsCold(EngineState at, MemberNodes nodes) {
+    return at.decision()
+            .step()
+            .filter(s -> s instanceof Step.StartExisting || s instanceof Step.Recover)
+            .isPresent()
+        && at.seen().cluster().value().isEmpty()
+        && nodes.others().noneMatch(node -> node.status() == NodeStatus.RUNNING)
+        && !saved.hasServedThrough();
+  }
+
+  /** After a start without a running quorum, given what the store had said. */
+  OwnerKnowledge startedAt(long millis, Optional<StoreStanding> standing, boolean directory) {
+    long start = Math.max(1, millis);
+    Content next = saved.withColdStart(directory ? start : 0);
+    return standing.filter(s -> s.finding() != Finding.UNLISTED).isPresent()
+        ? with(next)
+        : new OwnerKnowledge(next.withTimes(0, start), standing.isPresent(), outdated);
+  }
+
+  /**
+   * After a start by the launcher, which counts as later than any replacement that the next turn
+   * finds.
+   */
+  OwnerKnowledge startedFirst() {
+    return new OwnerKnowledge(saved.withTimes(0, Long.MAX_VALUE), true, outdated);
+  }
+
+  /** After the clock was set, so that the same start has another time. */
+  OwnerKnowledge redated(long millis) {
+    long start = Math.max(1, millis);
+    return with(
+        saved
+            .withTimes(saved.servedMillis(), isUnchecked() ? start : 0)
+            .withColdStart(saved.coldStartMillis() == 0 ? 0 : start));
+  }
+
+  /**
+   * After hearing the other members. One node's finding never stops a cluster, because that node
+   * may have restarted while the others served.
+   */
+  OwnerKnowledge among(MemberNodes nodes, Optional<StoreStanding> standing) {
+    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+      return this;
+    }
+    if (nodes.isMajority(Set.of(State.OUTDATED), state(standing))) {
+      String successor =
+          standing
+              .map(StoreStanding::owner)
+              .filter(name -> !name.isEmpty())
+              .orElse("another cluster");
+      return saved.stopped()
+          ? this
+          : with(saved.withTimes(0, saved.startedMillis()).withSuccessor(successor, true));
+    }
+    if (saved.stopped()) {
+      // This node may have missed the command with which the others have started again.
+      return nodes.isMajority(Set.of(State.OWNER), State.NONE) ? ordered() : this;
+    }
+    Content next = hasJoinedUnchecked(nodes) ? saved.withColdStart(0) : saved;
+    return with(nodes.quorum().isPresent() ? next.withSuccessor("", false) : next);
+  }
+
+  private boolean hasJoinedUnchecked(MemberNodes nodes) {
+    return !isUnchecked() && nodes.isMajority(Set.of(State.UNCHECKED, State.OUTDATED), State.NONE);
+  }
+
+  /** While the cluster has a quorum. */
+  OwnerKnowledge servingAt(String home, MemberNodes nodes, StoreStanding standing) {
+    if (!isOwner(standing)) {
+      return standing.verdict() == Verdict.VACANT && saved.home().equals(JOINED) ? at(home) : this;
+    }
+    return with(
+        saved.servedAt(
+            home,
+            Stream.concat(saved.outranked().stream(), nodes.strangers())
+                .collect(Collectors.toUnmodifiableSet())));
+  }
+
+  /** What the other members are told, given the store's present answer. */
+  State state(Optional<StoreStanding> standing) {
+    if (outdated || saved.stopped()) {
+      return State.OUTDATED;
+    }
+    if (isUnchecked()) {
+      return State.UNCHECKED;
+    }
+    if (standing.filter(OwnerKnowledge::isOwner).isPresent()) {
+      return State.OWNER;
+    }
+    return standing.filter(s -> s.finding() == Finding.COPY).isPresent() ? State.COPY : State.NONE;
+  }
+
+  /**
+   * What the protocol is told. A node that joined an unchecked majority does not know when that
+   * started, and assumes the worst.
+   */
+  Claimant.Past past(MemberNodes nodes, String home) {
+    Set<Mark> marks = EnumSet.noneOf(Mark.class);
+    if (!saved.home().equals(home)) {
+      marks.add(Mark.MOVED);
+    }
+    if (nodes.isAnyOther(State.COPY)) {
+      marks.add(Mark.COPY);
+    }
+    if (unlisted) {
+      marks.add(Mark.UNLISTED);
+    }
+    if (isReplaced()) {
+      marks.add(Mark.REPLACED);
+    }
+    boolean joined = hasJoinedUnchecked(nodes);
+    if (!joined && !isUnchecked()) {
+      marks.add(Mark.CHECKED);
+    }
+    return new Claimant.Past(
+        false, false, "", saved.servedMillis(), joined ? Long.MAX_VALUE : startMillis(), marks);
+  }
+}

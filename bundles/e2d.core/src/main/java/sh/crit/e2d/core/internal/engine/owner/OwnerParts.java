@@ -1,0 +1,66 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import sh.crit.e2d.core.internal.engine.discovery.MachineId;
+import sh.crit.e2d.core.internal.state.OwnerMemory;
+import sh.crit.e2d.internal.owner.StoreOwnership;
+
+/**
+ * What the engine needs to learn whose its store is.
+ *
+ * @param service empty until the bundle for backups has started
+ * @param site tells networks apart that have the same addresses; may be empty
+ * @param fingerprint of this machine, where there is no site; may be empty
+ * @param boot identifies the running kernel; may be empty
+ * @param loadedClasses counts the classes that this process has loaded
+ */
+public record OwnerParts(
+    Supplier<Optional<StoreOwnership>> service,
+    OwnerMemory memory,
+    String site,
+    String fingerprint,
+    String boot,
+    LongSupplier loadedClasses) {
+  private static final Path KUBERNETES =
+      Path.of("/var/run/secrets/kubernetes.io/serviceaccount/ca.crt");
+
+  /** For the machine on which this runs. */
+  public static OwnerParts ofThisMachine(
+      Supplier<Optional<StoreOwnership>> service, OwnerMemory memory, String peerUrl) {
+    String site = siteOf(peerUrl);
+    return new OwnerParts(
+        service,
+        memory,
+        site,
+        site.isEmpty() ? MachineId.fingerprint() : "",
+        MachineId.read(Path.of("/proc/sys/kernel/random/boot_id"), ""),
+        () -> ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount());
+  }
+
+  /** The address of a peer URL in the owner's record. */
+  String address(String peerUrl) {
+    return peerUrl.substring(peerUrl.indexOf("://") + 3) + (site.isEmpty() ? "" : " " + site);
+  }
+
+  /** Tells this node from a clone of its disk. */
+  String home(String peerUrl) {
+    return address(peerUrl) + " " + fingerprint;
+  }
+
+  /**
+   * Every machine has the same loopback addresses, and the pods of a chart have the same names in
+   * every Kubernetes cluster.
+   */
+  private static String siteOf(String peerUrl) {
+    if (peerUrl.matches(".*://(127\\.[\\d.]+|localhost|\\[::1]):\\d+")) {
+      return MachineId.read(
+          Path.of("/etc/machine-id"), MachineId.read(Path.of("/proc/sys/kernel/hostname"), ""));
+    }
+    return Files.exists(KUBERNETES) ? MachineId.read(KUBERNETES, "") : "";
+  }
+}

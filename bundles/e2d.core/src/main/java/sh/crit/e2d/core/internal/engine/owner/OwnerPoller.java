@@ -1,0 +1,343 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
+import sh.crit.e2d.core.internal.engine.observe.SuccessorPoller;
+import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.cluster.OwnerInfo;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+
+/**
+ * Feeds the store's answers, the members' messages and {@code e2d takeover} into the {@link
+ * OwnerKnowledge}, and saves it. Used on the decision thread only.
+ */
+public final class OwnerPoller {
+  /** A larger difference between the two clocks means that the wall clock was set. */
+  private static final long CLOCK_STEP_MILLIS = 2000;
+
+  /** As long as an ordinary start waits for discovery, and then for the nodes that it names. */
+  private static final Duration LISTENING = Duration.ofSeconds(20);
+
+  private final OwnerParts parts;
+  private final Scheduler scheduler;
+  private final Runnable onNews;
+  private final OwnerTurns turns;
+  private final LoadingPause loading;
+  private OwnerKnowledge known = OwnerKnowledge.of(Content.NONE);
+  private boolean startedFirst;
+
+  /**
+   * The first quorum after the launcher's start, or the last sign of a restore on other nodes
+   * since.
+   */
+  private OptionalLong listeningSince = OptionalLong.empty();
+
+  private OptionalLong startedNanos = OptionalLong.empty();
+
+  /** Whether a takeover overrides the store, until the cluster serves. */
+  private boolean ordered;
+
+  /** The takeover that this node has received itself. The other members repeat it once. */
+  private String ownTakeover = "";
+
+  private String repeatedTakeover = "";
+  private boolean saving;
+
+  /** A file that could not be saved gets another try with each answer. */
+  private boolean saveDue;
+
+  private Content saved = Content.NONE;
+
+  public OwnerPoller(EngineParts parts, Runnable onNews) {
+    this.parts = parts.owner();
+    this.scheduler = parts.scheduler();
+    this.onNews = onNews;
+    this.turns = new OwnerTurns(this.parts, scheduler, onNews);
+    this.loading = new LoadingPause(scheduler, this.parts.loadedClasses());
+    forget();
+  }
+
+  /** Takes what the last run has left. */
+  public void begin(Content content, boolean first) {
+    known = OwnerKnowledge.of(content);
+    saved = content;
+    startedFirst = first;
+  }
+
+  /** See {@link SuccessorSigns#startedFirst}. */
+  public boolean isStartedFirst() {
+    return startedFirst;
+  }
+
+  private void forget() {
+    turns.forget();
+    endTakeover();
+  }
+
+  private void endTakeover() {
+    ordered = false;
+    ownTakeover = "";
+  }
+
+  /** Returns who owns the store, for a node with this data. */
+  public Fact<StoreStanding> standing(
+      EngineConfig config, NodeState state, Fact<DataDescriptor> data) {
+    follow(config, cluster(state, data));
+    if (config.backupUrl().isEmpty()) {
+      return SuccessorSigns.NONE.store();
+    }
+    takeAnswer();
+    long now = scheduler.nanos();
+    if (ordered || known.isReplaced()) {
+      StoreStanding settled =
+          StoreStanding.of(ordered ? Verdict.OWNER : Verdict.TAKEN, known.saved().replacedBy())
+              .afterAsking();
+      return new Fact.Known<>(
+          known.saved().stopped() ? settled.with(Finding.OUTDATED) : settled,
+          OwnerTurns.SOURCE,
+          now);
+    }
+
+    return known.saved().cluster() == 0 && turns.is(Verdict.TAKEN) ? turns.last() : turns.current();
+  }
+
+  /** Nodes that restore in place answer for their cluster until they have the data of the next. */
+  private long cluster(NodeState state, Fact<DataDescriptor> data) {
+    return data.value()
+        .filter(d -> d.state() != DataDescriptor.State.UNKNOWN)
+        .map(d -> d.isIntact() ? d.clusterId() : state.rewind().map(Rewind::clusterId).orElse(0L))
+        .orElse(known.saved().cluster());
+  }
+
+  /** Starts over with another store or other data. */
+  private void follow(EngineConfig config, long cluster) {
+    String store =
+        config.backupUrl().isEmpty() ? "" : Integer.toHexString(config.backupUrl().hashCode());
+    Content before = known.saved();
+    if (!store.equals(before.store()) || cluster != before.cluster()) {
+      known = known.startingOver(store, cluster);
+      forget();
+    }
+    if (!store.isEmpty() && known.saved().home().isEmpty()) {
+      known = known.at(parts.home(config.peerUrl()));
+    }
+  }
+
+  private void takeAnswer() {
+    boolean owned = turns.is(Verdict.OWNER);
+    Optional<StoreStanding> answer = turns.takeAnswer();
+    if (owned && turns.is(Verdict.TAKEN)) {
+      endTakeover();
+    }
+    saveDue |= answer.isPresent();
+    if (answer.isPresent() && !ordered) {
+      known = known.after(answer.get());
+    }
+  }
+
+  /** The clusters beside whose nodes this one has served as the owner. */
+  public Set<Long> outranked() {
+    return known.saved().outranked();
+  }
+
+  /** What this node tells its peers. */
+  public OwnerInfo announcement(EngineConfig config) {
+    return new OwnerInfo(
+        parts.address(config.peerUrl()),
+        parts.fingerprint(),
+        known.state(turns.current().value()),
+        known.saved().replacedBy(),
+        ownTakeover);
+  }
+
+  /** Notes what a round has shown, and takes a turn if one is due. */
+  public void poll(EngineConfig config, EngineState at) {
+    if (startedFirst) {
+      noteEarlyStart(config, at);
+    }
+    if (known.saved().cluster() == 0 && at.seen().cluster().value().isPresent()) {
+      forget();
+      if (at.decision().step().filter(Step.Join.class::isInstance).isPresent()) {
+        known = known.joining();
+      }
+    } else if (!known.saved().store().isEmpty()) {
+      MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
+      noteStart(config, at, nodes);
+      noteMembers(config, nodes);
+      turns.poll(new Claimants(config, at, parts, nodes), known);
+      repeatTakeover(nodes);
+    }
+    save();
+  }
+
+  /**
+   * The launcher's start lasts until etcd has a quorum, because the cluster can be replaced until
+   * then.
+   */
+  private void noteEarlyStart(EngineConfig config, EngineState at) {
+    EtcdProcessState etcd = at.seen().etcd().process();
+    if (!etcd.running()) {
+      return;
+    }
+    boolean awaitsQuorum = etcd.adopted() && listeningSince.isEmpty();
+    if (awaitsQuorum && !ordered && !config.backupUrl().isEmpty()) {
+      if (startedNanos.isEmpty()) {
+        startedNanos = OptionalLong.of(at.atNanos());
+        known =
+            known.startedAt(at.seen().wallMillis(), Optional.empty(), config.hasDirectoryStore());
+      }
+      known = known.startedFirst();
+    }
+    MemberNodes nodes = new MemberNodes(config, at, known.saved().cluster());
+    if (nodes.quorum().isPresent()
+        && (awaitsQuorum
+            || nodes.present().anyMatch(node -> node.status() == NodeStatus.RESTORING))) {
+      listeningSince = OptionalLong.of(at.atNanos());
+      saveDue |= awaitsQuorum;
+      loading.restart();
+    } else if (listeningSince.isPresent()) {
+      long pause = loading.take(!SuccessorPoller.hasHeardAll(at.seen()));
+      listeningSince = OptionalLong.of(listeningSince.getAsLong() + pause);
+    }
+    if (!etcd.adopted() || hasListened(at)) {
+      startedFirst = false;
+      saveDue = true;
+    }
+  }
+
+  private boolean hasListened(EngineState at) {
+    return at.atNanos() - listeningSince.orElse(at.atNanos()) > LISTENING.toNanos()
+        && !at.seen().peers().signs().store().isPending()
+        && !at.decision().reason().equals(SuccessorSigns.FOUND);
+  }
+
+  /**
+   * A machine that boots without its uplink often sets its clock later, so the time of the start
+   * follows the monotonic clock.
+   */
+  private void noteStart(EngineConfig config, EngineState at, MemberNodes nodes) {
+    boolean starts =
+        !startedNanos.equals(OptionalLong.of(at.atNanos()))
+            && !ordered
+            && known.startsCold(at, nodes);
+    if (starts) {
+      startedNanos = OptionalLong.of(at.atNanos());
+      known =
+          known.startedAt(
+              at.seen().wallMillis(),
+              at.seen().peers().signs().store().value(),
+              config.hasDirectoryStore());
+    } else if (isStartDated() && startedNanos.isPresent()) {
+      long millis =
+          scheduler
+              .wallClock()
+              .minusNanos(scheduler.nanos() - startedNanos.getAsLong())
+              .toEpochMilli();
+      if (Math.abs(millis - known.startMillis()) > CLOCK_STEP_MILLIS) {
+        known = known.redated(millis);
+      }
+    }
+  }
+
+  /** The launcher's start gets its real time when the record has named the serving cluster. */
+  private boolean isStartDated() {
+    return known.startMillis() == Long.MAX_VALUE
+        ? listeningSince.isPresent() && turns.is(Verdict.OWNER)
+        : known.startMillis() != 0;
+  }
+
+  private void noteMembers(EngineConfig config, MemberNodes nodes) {
+    Optional<StoreStanding> standing = turns.current().value();
+    if (!ordered) {
+      known = known.among(nodes, standing);
+    }
+    if (nodes.quorum().isPresent()) {
+      endTakeover();
+      if (standing.isPresent() && !startedFirst) {
+        known = known.servingAt(parts.home(config.peerUrl()), nodes, standing.get());
+      }
+    }
+  }
+
+  /** Each member may have a directory of its own, or no access to the store. */
+  private void repeatTakeover(MemberNodes nodes) {
+    if (known.isReplaced() || turns.is(Verdict.ASKING)) {
+      nodes
+          .told(OwnerInfo::takeover)
+          .filter(id -> !id.equals(repeatedTakeover))
+          .ifPresent(id -> {
+            repeatedTakeover = id;
+            order(() -> {});
+          });
+    }
+  }
+
+  private void save() {
+    if (saving || (!saveDue && saved.equals(known.saved()))) {
+      return;
+    }
+    Content content = known.saved();
+    boolean first = startedFirst && listeningSince.isEmpty();
+    scheduler.callBrief(
+        OwnerTurns.SOURCE,
+        () -> {
+          parts.memory().save(content, first);
+          return content;
+        },
+        result -> saving = false);
+    saving = true;
+    saved = content;
+    saveDue = false;
+  }
+
+  /** Takes the store by a command, which counts even if the store fails. */
+  public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
+    order(() -> {
+      ownTakeover = config.instance() + "-" + scheduler.nanos();
+      done.complete(null);
+    });
+  }
+
+  private void order(Runnable then) {
+    turns.once(
+        Claimant.Intent.ORDER,
+        result -> {
+          ordered = true;
+          known = known.ordered();
+          then.run();
+          onNews.run();
+        });
+  }
+
+  /** Takes one turn with {@link Claimant.Intent#PROBE}. */
+  public void probe(CompletableFuture<StoreStanding> done) {
+    turns.once(
+        Claimant.Intent.PROBE,
+        result -> {
+          if (result.ok()) {
+            done.complete(result.value());
+          } else {
+            done.completeExceptionally(result.failure());
+          }
+        });
+  }
+}

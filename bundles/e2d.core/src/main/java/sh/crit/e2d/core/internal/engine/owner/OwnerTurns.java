@@ -1,0 +1,187 @@
+package sh.crit.e2d.core.internal.engine.owner;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+import sh.crit.e2d.core.internal.engine.observe.FactPoller;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
+import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
+import sh.crit.e2d.internal.owner.Claimant;
+import sh.crit.e2d.internal.owner.StoreOwnership;
+
+/**
+ * Takes this node's turns in its store, and tells when the store counts as silent. Used on the
+ * decision thread only.
+ */
+final class OwnerTurns {
+  static final String SOURCE = "owner of the store";
+
+  /** A start waits this long for a store that fails, because the store may have lost power too. */
+  private static final Duration FAILING = Duration.ofSeconds(10);
+
+  /** A start waits this long for a store that does not respond. */
+  private static final Duration HANGING = Duration.ofSeconds(30);
+
+  /** A start waits this long for the backup bundles, which start slowly when a whole site boots. */
+  private static final Duration UNASKED = Duration.ofMinutes(2);
+
+  private final OwnerParts parts;
+  private final Scheduler scheduler;
+  private final FactPoller<StoreStanding> turns;
+  private final LoadingPause loading;
+  private Fact<StoreStanding> last;
+  private OptionalLong takenNanos = OptionalLong.empty();
+  private long answeredNanos;
+  private OptionalLong failingSince = OptionalLong.empty();
+  private Optional<Claimant> claimant = Optional.empty();
+  private List<Member> membersAtRest = List.of();
+  private boolean begun;
+
+  OwnerTurns(OwnerParts parts, Scheduler scheduler, Runnable onNews) {
+    this.parts = parts;
+    this.scheduler = scheduler;
+    this.turns = new FactPoller<StoreStanding>(scheduler, SOURCE, onNews).lasting();
+    this.loading = new LoadingPause(scheduler, parts.loadedClasses());
+    forget();
+  }
+
+  /** Drops all answers, because the store or the data is another one now. */
+  void forget() {
+    answeredNanos = scheduler.nanos();
+    loading.restart();
+    last = pending();
+    turns.reset(last);
+    takenNanos = OptionalLong.empty();
+    failingSince = OptionalLong.empty();
+    claimant = Optional.empty();
+    begun = false;
+  }
+
+  private Fact<StoreStanding> pending() {
+    return new Fact.Unknown<>(BackupState.STILL_READ, SOURCE, answeredNanos, true);
+  }
+
+  /** Returns the verdict of a turn that has ended since the last call. */
+  Optional<StoreStanding> takeAnswer() {
+    pauseWhileLoading();
+    Fact<StoreStanding> fact = turns.fact();
+    if (fact.value().isEmpty()) {
+      failingSince =
+          fact.isPending() ? failingSince : OptionalLong.of(failingSince.orElse(fact.atNanos()));
+      return Optional.empty();
+    }
+    if (takenNanos.equals(OptionalLong.of(fact.atNanos()))) {
+      return Optional.empty();
+    }
+    takenNanos = OptionalLong.of(fact.atNanos());
+    answeredNanos = scheduler.nanos();
+    failingSince = OptionalLong.empty();
+    StoreStanding standing = fact.value().get();
+    if (standing.equals(StoreStanding.LISTING)) {
+      last = pending();
+    } else {
+      boolean asked = last.value().filter(StoreStanding::asked).isPresent();
+      last = asked ? new Fact.Known<>(standing.afterAsking(), SOURCE, fact.atNanos()) : fact;
+    }
+    return last.value();
+  }
+
+  private void pauseWhileLoading() {
+    long pause = loading.take(last.isPending());
+    answeredNanos += pause;
+    failingSince.ifPresent(since -> failingSince = OptionalLong.of(since + pause));
+  }
+
+  /** The last verdict, however old it is. */
+  Fact<StoreStanding> last() {
+    return last;
+  }
+
+  /** The last verdict, unless the store has been silent since. */
+  Fact<StoreStanding> current() {
+    if (!isSilent()) {
+      return last;
+    }
+    return Fact.Unknown.failed(
+        failingSince.isPresent() ? turns.fact().problem() : "it does not answer",
+        SOURCE,
+        scheduler.nanos());
+  }
+
+  boolean is(Verdict verdict) {
+    return last.value().filter(s -> s.verdict() == verdict).isPresent();
+  }
+
+  private boolean isSilent() {
+    long now = scheduler.nanos();
+    return now - answeredNanos > (begun ? HANGING : UNASKED).toNanos()
+        || now - failingSince.orElse(now) > FAILING.toNanos();
+  }
+
+  /**
+   * Takes a turn if one is due, or if this node has something new to say. A node at rest is
+   * described only when its turn is due, because that costs time.
+   */
+  void poll(Claimants self, OwnerKnowledge known) {
+    Duration interval = isAwaited() ? StoreOwnership.ASKING_INTERVAL : StoreOwnership.INTERVAL;
+    List<Member> members =
+        self.at()
+            .seen()
+            .cluster()
+            .value()
+            .filter(any -> self.at().isAtRest())
+            .map(ClusterReading::members)
+            .orElse(List.of());
+    if (!members.isEmpty() && members.equals(membersAtRest) && !turns.isDue(interval)) {
+      return;
+    }
+    membersAtRest = members;
+    Claimant now = self.of(known, claimant.map(c -> c.party().term()).orElse(0L));
+    if (!claimant.equals(Optional.of(now))) {
+      turns.refresh();
+    }
+    claimant = Optional.of(now);
+    Optional<StoreOwnership> service = parts.service().get();
+    if (service.isPresent()) {
+      answeredNanos = begun ? answeredNanos : scheduler.nanos();
+      begun = true;
+      turns.poll(interval, () -> service.get().turn(now));
+    }
+  }
+
+  private boolean isAwaited() {
+    return !isSilent()
+        && last.value()
+            .map(s -> s.verdict() == Verdict.ASKING || s.finding() == Finding.UNLISTED)
+            .orElse(true);
+  }
+
+  /** Takes an extra turn for a command. */
+  void once(Claimant.Intent intent, Consumer<Scheduler.Result<StoreStanding>> then) {
+    Optional<Claimant> me = claimant.map(c -> c.with(intent));
+    scheduler.call(
+        SOURCE,
+        () -> {
+          Optional<StoreOwnership> service = parts.service().get();
+          if (service.isEmpty() || me.isEmpty()) {
+            throw new E2dException(
+                ErrorCode.REFUSED_FOR_NOW,
+                "core.owner",
+                "snapshot.file",
+                "the store has not been opened yet");
+          }
+          return service.get().turn(me.get());
+        },
+        then);
+  }
+}

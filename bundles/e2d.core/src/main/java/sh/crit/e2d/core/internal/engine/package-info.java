@@ -1,0 +1,5 @@
+/**
+ * The loop of a node. In each round, {@code Engine} observes, lets the brain decide on at most one
+ * step, and has that step carried out.
+ */
+package sh.crit.e2d.core.internal.engine;

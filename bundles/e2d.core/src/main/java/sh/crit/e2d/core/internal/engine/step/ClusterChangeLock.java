@@ -1,0 +1,152 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+import sh.crit.e2d.internal.etcd.client.EtcdLock;
+
+/**
+ * Allows one change of the cluster at a time, whichever node makes it. Each change is planned for
+ * the current members: two changes that are safe one after the other could together cost the
+ * quorum.
+ *
+ * <p>The lock is the key {@code /_e2d/lock/orders} with a lease. etcd's lock service does not fit,
+ * because its callers queue up instead of being told that the lock is taken. A full database
+ * refuses writes, so most orders then proceed without the lock: {@code defrag} must work.
+ */
+public final class ClusterChangeLock {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterChangeLock.class);
+
+  /** Longer than a membership change takes. The lock of a dead node expires after this time. */
+  public static final Duration A_CHANGE = Duration.ofSeconds(30);
+
+  /** The lock is renewed every few seconds, for as long as the restart makes progress. */
+  public static final Duration A_RESTART = Duration.ofSeconds(90);
+
+  /** For changes that continue without the lock. */
+  public static final Lease NO_LEASE = () -> {};
+
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  private final EtcdLock lock;
+  private final InstantSource clock;
+
+  /**
+   * @param scheduler its wall clock gives the time that the lock's text shows
+   */
+  public ClusterChangeLock(EtcdLock lock, Scheduler scheduler) {
+    this(lock, (InstantSource) scheduler::wallClock);
+  }
+
+  /** For a companion, which has no scheduler. */
+  public ClusterChangeLock(EtcdLock lock, InstantSource clock) {
+    this.lock = lock;
+    this.clock = clock;
+  }
+
+  /** A change of the cluster. */
+  public interface Work<T> {
+    /**
+     * Makes the change.
+     *
+     * @param lease to be renewed before each part that may take a minute
+     */
+    T run(Lease lease) throws E2dException;
+  }
+
+  /**
+   * Makes a change while holding the lock.
+   *
+   * @param endpoints client URLs of the cluster's members
+   * @param node the name of this node
+   * @param what names the change, shown to other nodes that want the lock
+   * @param life longer than each part of the work takes
+   * @throws E2dException REFUSED_FOR_NOW when another change is in progress; also failures of the
+   *     cluster and of the work
+   */
+  public <T> T whileHeld(
+      List<String> endpoints, String node, String what, Duration life, Work<T> work)
+      throws E2dException {
+    String since = HumanText.time(clock.instant());
+    String claim = beginOfClaim(what) + node + " since " + since;
+    EtcdLock.Answer answer = lock.take(endpoints, claim, life, DEADLINE);
+    if (answer instanceof EtcdLock.Answer.HeldBy other) {
+      throw new E2dException(
+          ErrorCode.REFUSED_FOR_NOW,
+          "order",
+          what,
+          "refused: another change of the cluster is in progress, "
+              // Any client can write this key, also in several lines.
+              + other.claim().replaceAll("\\s+", " ")
+              + "; nothing was changed. Try again when it is done. If"
+              + " that node died, the lock expires within "
+              + A_RESTART.toSeconds()
+              + " s; if it does not, another application wrote the key: etcdctl del "
+              + EtcdLock.KEY);
+    }
+    if (answer instanceof EtcdLock.Answer.Taken taken) {
+      try (Held held = new Held(taken.hold())) {
+        return work.run(held);
+      }
+    }
+    LOG.warn("'{}' continues without the lock against concurrent changes: {}", what, answer);
+    return work.run(NO_LEASE);
+  }
+
+  /** How the claim of a change begins. */
+  public static String beginOfClaim(String what) {
+    return "'" + what + "' on ";
+  }
+
+  private static final class Held implements Lease, AutoCloseable {
+    private final EtcdLock.Hold hold;
+    private boolean kept;
+
+    Held(EtcdLock.Hold hold) {
+      this.hold = hold;
+    }
+
+    @Override
+    public void renew() throws E2dException {
+      try {
+        hold.renew(DEADLINE);
+      } catch (E2dException e) {
+        if (e.code() != ErrorCode.STORAGE_UNUSABLE) {
+          throw e;
+        }
+        LOG.warn("cannot renew the lock on cluster changes: {}", e.getMessage());
+      }
+    }
+
+    @Override
+    public void keep() {
+      kept = true;
+    }
+
+    @Override
+    public void close() {
+      if (!kept) {
+        hold.close();
+      }
+    }
+  }
+
+  /** The lock while it is held. Used by one thread at a time. */
+  public interface Lease {
+    /**
+     * Extends the lock for one more part of the work.
+     *
+     * @throws E2dException PRECONDITION_FAILED when the lock is lost, or a failure of the cluster
+     */
+    void renew() throws E2dException;
+
+    /** Lets the lock expire after the work, instead of releasing it. */
+    default void keep() {}
+  }
+}

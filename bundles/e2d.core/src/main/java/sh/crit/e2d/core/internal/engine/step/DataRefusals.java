@@ -1,0 +1,73 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.cluster.EtcdProcessState;
+
+/**
+ * Decides when data that etcd refuses is corrupt. A disk, or the network before it, may fail for a
+ * moment, and etcd then ends as it does on corrupt data. If that happened to a majority of the
+ * members, the rest would continue without them and could lose acknowledged writes. So only what is
+ * refused again is corrupt, and what the disk does not return only if it stays so. For one thread.
+ */
+public final class DataRefusals {
+  private static final Pattern UNREADABLE =
+      Pattern.compile("SIGBUS|input/output error|stale file handle", Pattern.CASE_INSENSITIVE);
+
+  /** Storage in a network may be gone for minutes. */
+  private static final long DISK_TIMEOUT = Duration.ofMinutes(10).toNanos();
+
+  private boolean refused;
+  private long firstNanos;
+  private Optional<EtcdProcessState> before = Optional.empty();
+
+  /**
+   * The state with the last exit as it counts. One that was seen before is not judged again.
+   *
+   * @param answeredNanos when etcd last answered, which it does only when it has read its data
+   */
+  public EtcdProcessState judge(EtcdProcessState now, long answeredNanos) {
+    if (before.filter(known -> isSame(known, now)).isPresent()) {
+      return before.get();
+    }
+    Optional<EtcdExit> counted =
+        now.running()
+            ? before.map(EtcdProcessState::lastExit).orElse(now.lastExit())
+            : now.lastExit().map(exit -> judge(exit, worked(answeredNanos), now.sinceNanos()));
+    EtcdProcessState judged =
+        new EtcdProcessState(now.running(), now.pid(), now.adopted(), now.sinceNanos(), counted);
+    before = Optional.of(judged);
+    return judged;
+  }
+
+  private static boolean isSame(EtcdProcessState known, EtcdProcessState now) {
+    return known.running() == now.running() && known.sinceNanos() == now.sinceNanos();
+  }
+
+  private boolean worked(long answeredNanos) {
+    return before
+        .filter(EtcdProcessState::running)
+        .filter(started -> answeredNanos - started.sinceNanos() > 0)
+        .isPresent();
+  }
+
+  private EtcdExit judge(EtcdExit exit, boolean worked, long nowNanos) {
+    if (exit.reason() != Reason.CORRUPT) {
+      refused = false;
+      return exit;
+    }
+    boolean again = refused && !worked;
+    if (!again) {
+      refused = true;
+      firstNanos = nowNanos;
+    }
+    boolean diskMayReturn =
+        UNREADABLE.matcher(exit.detail()).find() && nowNanos - firstNanos < DISK_TIMEOUT;
+    return again && !diskMayReturn
+        ? exit
+        : new EtcdExit(Reason.CRASHED, exit.exitCode(), exit.detail());
+  }
+}

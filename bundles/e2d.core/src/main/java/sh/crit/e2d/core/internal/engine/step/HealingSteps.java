@@ -1,0 +1,111 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.engine.EngineErrors;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+
+/** Carries out the steps against a sick leader and a hung etcd. */
+final class HealingSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(HealingSteps.class);
+  private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
+  private static final Duration MOVE_DEADLINE = Duration.ofSeconds(10);
+
+  /** Leases run out meanwhile, and an etcd that can hand over needs a fraction of this. */
+  private static final Duration HURRIED = Duration.ofSeconds(1);
+
+  private final EngineParts parts;
+
+  HealingSteps(EngineParts parts) {
+    this.parts = parts;
+  }
+
+  void addTo(StepTable table) {
+    table.on(Step.TakeLeadership.class, (step, run) -> takeLeadership(step));
+    table.on(Step.GiveUpLeadership.class, (step, run) -> giveUp(step));
+    table.on(Step.AbortEtcd.class, (step, run) -> abort(step));
+  }
+
+  /** Only the sick leader is asked, so a late successor cannot depose an earlier one. */
+  private void takeLeadership(Step.TakeLeadership take) throws E2dException {
+    EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);
+    if (own.term() != take.term() || own.leaderId() != take.from().id()) {
+      throw EngineErrors.outdated("the leadership has moved since the decision");
+    }
+    parts.cluster().handOver(take.from().clientUrls().get(0), own.memberId(), MOVE_DEADLINE);
+  }
+
+  private void giveUp(Step.GiveUpLeadership give) throws E2dException {
+    Member successor = successor(give);
+    // After one long request to all members, a follower may merely have finished a moment sooner.
+    if (reading(List.of(give.clientUrl()), HURRIED).isPresent()) {
+      throw EngineErrors.outdated("etcd serves again");
+    }
+    try {
+      parts.cluster().handOver(give.clientUrl(), successor.id(), HURRIED);
+    } catch (E2dException e) {
+      if (!leads(give, successor)) {
+        return;
+      }
+      if (give.suspension().isZero()) {
+        throw e;
+      }
+      LOG.warn(
+          "etcd does not transfer leadership, so it is suspended"
+              + " until the others have elected a leader: {}",
+          e.getMessage());
+      parts.process().suspend(give.suspension());
+    }
+  }
+
+  private boolean leads(Step.GiveUpLeadership give, Member witness) throws E2dException {
+    return parts.cluster().status(witness.clientUrls().get(0), STATUS_DEADLINE).leaderId()
+        == give.memberId();
+  }
+
+  /** A member that serves a read has applied the whole log, so it is not stuck alike. */
+  private Member successor(Step.GiveUpLeadership give) throws E2dException {
+    for (Member member : give.successors()) {
+      if (reading(member.clientUrls(), STATUS_DEADLINE)
+          .filter(r -> r.leaderId() == give.memberId())
+          .isPresent()) {
+        return member;
+      }
+    }
+    throw EngineErrors.outdated("no other voter serves and follows this member");
+  }
+
+  private Optional<ClusterReading> reading(List<String> urls, Duration deadline) {
+    try {
+      return Optional.of(parts.cluster().read(urls, deadline));
+    } catch (E2dException e) {
+      LOG.debug("{} does not serve", urls, e);
+      return Optional.empty();
+    }
+  }
+
+  private void abort(Step.AbortEtcd abort) throws E2dException {
+    if (works(abort.clientUrl()) || parts.process().state().pid() != abort.pid()) {
+      throw EngineErrors.outdated("etcd no longer hangs");
+    }
+    parts.process().abort();
+  }
+
+  private boolean works(String clientUrl) {
+    try {
+      EtcdCluster.MemberStatus first = parts.cluster().status(clientUrl, STATUS_DEADLINE);
+      return first.applied() >= first.index()
+          || parts.cluster().status(clientUrl, STATUS_DEADLINE).applied() > first.applied();
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+
+/** Makes backups right before changes that may turn out to be a mistake. */
+public interface PreChangeBackup {
+  /** Whether backups are configured. */
+  boolean configured();
+
+  /**
+   * Ensures that a verified backup holds everything that the local etcd holds now. Makes one,
+   * unless the newest is of the same revision. Blocks until then, and ends soon after its thread is
+   * interrupted.
+   *
+   * @param progress receives one line at a time, on the calling thread
+   */
+  Made make(Consumer<String> progress) throws E2dException;
+
+  /**
+   * An existing backup.
+   *
+   * @param id names it in its store
+   * @param revision the backup holds at least everything up to this revision
+   */
+  record Made(String id, long revision) {}
+
+  /** Puts into the store what the stopped local member has beyond it. Blocks until then. */
+  void storeRemains() throws E2dException;
+}

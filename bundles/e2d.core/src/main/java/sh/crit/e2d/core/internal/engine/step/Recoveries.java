@@ -1,0 +1,75 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.QuorumLossState;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.RecoveryRecord;
+
+/**
+ * The recoveries that a node's data has gone through. A member that joined later learns them from
+ * the others, so that they stay known as long as the cluster exists.
+ */
+public final class Recoveries {
+  private Recoveries() {}
+
+  /** The recoveries that still count when the cluster continues with this data. */
+  static List<RecoveryRecord> of(NodeState state, DataDescriptor data) {
+    return state.recoveries().stream()
+        .filter(r -> r.clusterId() == data.clusterId() && !r.gaveUp(data))
+        .toList();
+  }
+
+  /**
+   * All known recoveries, if the other members know more than this node; otherwise empty. A member
+   * that no quorum lists learns only of those that gave it up.
+   */
+  public static Optional<List<RecoveryRecord>> newlyReported(NodeState state, Observation seen) {
+    Optional<ClusterReading> cluster = seen.cluster().value();
+    Optional<DataDescriptor> data = seen.etcd().data().value().filter(DataDescriptor::isIntact);
+    if (cluster.isEmpty() || data.isEmpty() || !isMember(cluster.get(), data.get())) {
+      return data.flatMap(own -> newlyGivenUp(state, seen, own));
+    }
+    List<RecoveryRecord> all = new ArrayList<>(of(state, data.get()));
+    seen.peers().sightings().stream()
+        .map(PeerSighting::info)
+        .filter(p -> isMember(cluster.get(), p.data()))
+        .flatMap(p -> p.recoveries().stream())
+        .filter(r -> r.tookPlaceIn(data.get()) && !all.contains(r))
+        .distinct()
+        .forEach(all::add);
+    return all.equals(state.recoveries()) ? Optional.empty() : Optional.of(all);
+  }
+
+  /** Such data must not start again, even if the node that has recovered falls silent. */
+  private static Optional<List<RecoveryRecord>> newlyGivenUp(
+      NodeState state, Observation seen, DataDescriptor own) {
+    return seen.peers().sightings().stream()
+        .flatMap(s -> s.info().recoveries().stream())
+        .filter(r -> r.gaveUp(own) && !r.isBehind(own) && !state.recoveries().contains(r))
+        .findFirst()
+        .map(r -> Stream.concat(state.recoveries().stream(), Stream.of(r)).toList());
+  }
+
+  /** A saved promise ends with the data that it is about, or when that data serves again. */
+  public static NodeState withPromise(NodeState state, Observation seen, QuorumLossState loss) {
+    Optional<ClusterReading> cluster = seen.cluster().value().filter(c -> seen.etcd().running());
+    boolean ended =
+        seen.etcd()
+            .data()
+            .value()
+            .filter(d -> d.isAbsent() || cluster.filter(c -> isMember(c, d)).isPresent())
+            .isPresent();
+    return state.withPromisedTo(ended ? "" : loss.unsaved(state).orElse(state.promisedTo()));
+  }
+
+  private static boolean isMember(ClusterReading cluster, DataDescriptor data) {
+    return data.clusterId() == cluster.clusterId() && cluster.member(data.memberId()).isPresent();
+  }
+}

@@ -1,0 +1,144 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.snapshot.RestoreView;
+import sh.crit.e2d.internal.snapshot.Snapshots;
+
+/**
+ * The backup functions that the engine needs. All calls block, so they are not made on the decision
+ * thread. An {@link E2dException} says what the operator must fix.
+ */
+public interface Restorer {
+  /** The newest usable backup. Empty when the store answers and has none. */
+  Optional<BackupState.Offer> newest() throws E2dException;
+
+  /** A number that changes while {@link #newest} makes progress. Does not block. */
+  long progress();
+
+  /** How far the restore is that this node works on. Does not block. */
+  Optional<RestoreView> underWay();
+
+  /**
+   * What {@link #newest} offers only after an order: a backup that is not encrypted, or, as
+   * ID@REVISION, the last state before changes that cannot be applied.
+   */
+  Optional<String> withheld();
+
+  /** The choice of a state that the operator was last given. Does not block. */
+  Optional<BackupState.Choice> choice();
+
+  /** Lets {@link #newest} offer the backup that was {@link #withheld}, or makes the choice. */
+  void release(String backup) throws E2dException;
+
+  /** Whether backups can be read at all; not before the bundle for it has started. */
+  boolean isReady();
+
+  /**
+   * Returns the ballot of a restore as this node promises it, with all that shapes the database.
+   *
+   * @throws E2dException if that cannot be decided now, or the restore would do harm
+   */
+  Ballot withTerms(Ballot ballot) throws E2dException;
+
+  /**
+   * Fetches the backup of the ballot and prepares this founder's data from it, beside the data
+   * directory. Replaces leftovers of an earlier attempt.
+   */
+  void prepare(Ballot ballot, String name) throws E2dException;
+
+  /**
+   * Looks up one backup, or for an empty ID the newest state.
+   *
+   * @throws E2dException NOT_FOUND when the store has none with that ID
+   */
+  Known find(String backup) throws E2dException;
+
+  /**
+   * A backup as operators see it.
+   *
+   * @param id names it permanently in the store
+   * @param time when it was made, ISO-8601 in UTC
+   * @param revision the backup holds everything up to this revision
+   * @param bytes the size of its database
+   * @param verified whether it was read back successfully
+   * @param problem what speaks against it, one line; or empty
+   * @param etcdVersion that of the member that it was taken from; empty if it is unknown
+   * @param found how the store describes it
+   */
+  record Known(
+      String id,
+      String time,
+      long revision,
+      long bytes,
+      boolean verified,
+      String problem,
+      String etcdVersion,
+      Optional<Snapshots.Target> found) {
+
+    /**
+     * Returns the lines of a plan that say whose data it is.
+     *
+     * @param running the ID of the cluster that it replaces; empty for none
+     */
+    public List<String> whose(String running) {
+      return Stream.concat(
+              found.map(state -> state.base().whoseFor(running)).stream(),
+              found
+                  .map(Snapshots.Target::otherStore)
+                  .filter(url -> !url.isEmpty())
+                  .map(url -> "it is read from " + url + ", which is not this cluster's store")
+                  .stream())
+          .toList();
+    }
+  }
+
+  /**
+   * Lists the nodes that have backups newer than the chosen one in stores that this node does not
+   * see, one line each. Leaves out nodes that do not answer.
+   */
+  List<String> newerElsewhere(List<NodeInfo> others, Known chosen);
+
+  /** Tells what an ordered restore or recovery with these other members means for clients. */
+  List<String> effectsOnClients(List<NodeInfo> members);
+
+  /** Sees to it that the clients of a cluster go on working when this member continues alone. */
+  void prepareRecovery(long clusterId, boolean ordered) throws E2dException;
+
+  /** Reads a backup to its end and verifies it. Keeps nothing of it. */
+  void prove(String backup) throws E2dException;
+
+  /**
+   * Asks other nodes whether they could restore a backup as well. The answers may soon be outdated,
+   * but nothing better can be known in advance.
+   *
+   * @throws E2dException PRECONDITION_FAILED, naming the nodes that could not, and why
+   */
+  void requireReady(List<NodeInfo> others, String backup) throws E2dException;
+
+  /**
+   * Moves the data that was prepared for the ballot into the data directory.
+   *
+   * @throws E2dException PRECONDITION_FAILED when nothing was prepared for it, or when the data
+   *     directory is not empty
+   */
+  void adopt(Ballot ballot) throws E2dException;
+
+  /**
+   * Deletes what a finished or abandoned restore left beside the data. Ignores files that cannot be
+   * deleted.
+   */
+  void tidy();
+
+  /**
+   * Clears the volatile keys of the cluster and records which backup it comes from, unless that is
+   * done already.
+   */
+  void mark(List<String> endpoints, Ballot ballot, Duration deadline) throws E2dException;
+}

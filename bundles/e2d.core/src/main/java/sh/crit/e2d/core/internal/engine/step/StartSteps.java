@@ -1,0 +1,158 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.engine.EngineErrors;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
+import sh.crit.e2d.core.internal.engine.observe.JoiningVersion;
+import sh.crit.e2d.core.internal.engine.owner.HistoryQuestion;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+
+/** Carries out the steps by which etcd starts: founding, joining and restarting. */
+final class StartSteps {
+  private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration MARK_DEADLINE = Duration.ofSeconds(10);
+
+  private final EngineParts parts;
+
+  StartSteps(EngineParts parts) {
+    this.parts = parts;
+  }
+
+  void addTo(StepTable table) {
+    table.on(Step.Vote.class, (step, run) -> vote(step.ballot(), run));
+    table.on(Step.Prove.class, (step, run) -> parts.restorer().prove(step.backup().id()));
+    table.on(
+        Step.Prepare.class, (step, run) -> parts.restorer().prepare(step.ballot(), run.name()));
+    table.on(Step.Found.class, (step, run) -> found(step.ballot(), run));
+    table.on(Step.Uncommit.class, (step, run) -> run.save(run.state().withCommitted(false)));
+    table.on(
+        Step.MarkRestored.class,
+        (step, run) ->
+            parts.restorer().mark(Endpoints.of(step.basis()), step.ballot(), MARK_DEADLINE));
+    table.on(Step.Join.class, this::join);
+    table.on(Step.StartExisting.class, (step, run) -> restart(run));
+    table.on(
+        Step.RestartEtcd.class,
+        (step, run) -> new EtcdRestart(parts, StepRunner.STOP_TIMEOUT).run(step, run.name()));
+  }
+
+  private void vote(Ballot ballot, StepRun run) throws E2dException {
+    Ballot promise = ballot.restores() ? parts.restorer().withTerms(ballot) : ballot;
+    run.save(run.state().withVote(promise));
+  }
+
+  /**
+   * Saves the commitment before etcd can write anything. This ends an order to found an empty
+   * cluster.
+   */
+  private void found(Ballot ballot, StepRun run) throws E2dException {
+    NodeState before = run.state();
+    run.save(before.withCommitted(true).withStartEmpty(false).withRewind(Optional.empty()));
+    try {
+      moveLeftoversAside();
+      if (ballot.restores()) {
+        parts.restorer().adopt(ballot);
+      } else {
+        parts
+            .process()
+            .start(
+                new EtcdLaunch(
+                    run.name(),
+                    EtcdLaunch.Mode.FOUND,
+                    ballot.founders(),
+                    ballot.token(),
+                    false,
+                    ""));
+      }
+    } catch (E2dException e) {
+      run.save(before);
+      throw e;
+    }
+    if (ballot.restores()) {
+      // From here on this node has data, whether or not etcd starts.
+      restart(run);
+    }
+  }
+
+  private void join(Step.Join join, StepRun run) throws E2dException {
+    String version =
+        JoiningVersion.require(
+            parts.cluster(), parts.process().program()::versionToJoin, join.basis().members());
+    mustBeKnown(join);
+    boolean keepsHistory = HistoryQuestion.ask(parts, join.basis());
+    run.save(run.state().withRewind(Optional.empty()));
+    moveLeftoversAside();
+    parts.process().program().keepHistory(keepsHistory);
+    parts
+        .process()
+        .start(
+            new EtcdLaunch(
+                run.name(), EtcdLaunch.Mode.JOIN, join.initialCluster(), "", false, version));
+    parts.restorer().tidy();
+  }
+
+  /**
+   * An etcd that stopped before it created its log leaves empty files, on which the next one fails.
+   * Moves them aside, after checking again that there is no data.
+   */
+  private void moveLeftoversAside() throws E2dException {
+    DataDescriptor found = parts.data().inspect();
+    if (!found.isAbsent()) {
+      throw EngineErrors.dataChanged("there is member data now; the node decides again");
+    }
+    try {
+      parts.data().moveAside("uninitialised");
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * A new etcd takes its member ID from the first member that answers. A member that missed the
+   * last changes would give it the ID of a former member at its address, whose acknowledged entries
+   * it does not have.
+   */
+  private void mustBeKnown(Step.Join join) throws E2dException {
+    for (Member member : join.basis().members()) {
+      for (String url : member.id() == join.memberId() ? List.<String>of() : member.clientUrls()) {
+        if (!knows(url, join.memberId())) {
+          throw new E2dException(
+              ErrorCode.REFUSED_FOR_NOW,
+              "core.join",
+              url,
+              "the member at " + url + " does not list this node yet");
+        }
+      }
+    }
+  }
+
+  /** A member that does not answer now is unlikely to be the first to answer the new etcd. */
+  private boolean knows(String url, long memberId) throws E2dException {
+    try {
+      return parts.cluster().known(url, READ_DEADLINE).stream().anyMatch(m -> m.id() == memberId);
+    } catch (E2dException e) {
+      if (e.code() == ErrorCode.UNREACHABLE) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
+  private void restart(StepRun run) throws E2dException {
+    parts
+        .process()
+        .start(new EtcdLaunch(run.name(), EtcdLaunch.Mode.RESTART, List.of(), "", false, ""));
+  }
+}

@@ -1,0 +1,94 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.engine.EngineErrors;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
+import sh.crit.e2d.internal.cluster.Member;
+
+/**
+ * Carries out one step, outside the decision thread. Right before it acts, each action checks again
+ * the facts that the decision was based on.
+ */
+public final class StepRunner {
+
+  /**
+   * Until etcd is killed, which loses nothing. It may wait for peers that are gone, and nobody is
+   * served meanwhile.
+   */
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  private final EngineParts parts;
+  private final RestartPermits permits;
+  private final Turn turn;
+  private final StepTable table = new StepTable();
+  private volatile StepRun last;
+
+  public StepRunner(EngineParts parts, RestartPermits permits) {
+    this.parts = parts;
+    this.permits = permits;
+    this.turn = new Turn(parts.questions());
+    new StartSteps(parts).addTo(table);
+    new MembershipSteps(parts, turn).addTo(table);
+    new RecoverySteps(parts).addTo(table);
+    new InPlaceRestoreSteps(parts).addTo(table);
+    new HealingSteps(parts).addTo(table);
+    new ReplacedStop(parts).addTo(table);
+    table.requireComplete();
+  }
+
+  /**
+   * The result of a step.
+   *
+   * @param state what the node must remember now, even if the step failed after saving it
+   * @param added the member that was added, if any
+   * @param failure null when the step succeeded
+   */
+  public record Outcome(NodeState state, Optional<Member> added, Exception failure) {}
+
+  /** Carries out the step. Failures are part of the outcome. */
+  public Outcome run(Step step, String name, NodeState state) {
+    StepRun run = new StepRun(parts.store(), name, state);
+    last = run;
+    try {
+      if (endsPermit(step)) {
+        permits.end();
+      }
+      table.perform(step, run);
+      return new Outcome(run.state(), run.added(), null);
+    } catch (E2dException | RuntimeException | VirtualMachineError | LinkageError e) {
+      return new Outcome(run.state(), Optional.empty(), EngineErrors.failure(e));
+    }
+  }
+
+  private static boolean endsPermit(Step step) {
+    return step instanceof Step.Leave
+        || !(step instanceof Step.MembershipChange || step instanceof Step.GiveUpLeadership);
+  }
+
+  public Turn turn() {
+    return turn;
+  }
+
+  /** Saves what the node must remember from now on. */
+  Outcome save(NodeState state, NodeState next) {
+    StepRun run = new StepRun(parts.store(), state.name(), state);
+    last = run;
+    try {
+      permits.end();
+      run.save(next);
+      return new Outcome(run.state(), Optional.empty(), null);
+    } catch (E2dException | RuntimeException | VirtualMachineError | LinkageError e) {
+      return new Outcome(run.state(), Optional.empty(), EngineErrors.failure(e));
+    }
+  }
+
+  /** The outcome of a call that could not return one. What it had saved must not be forgotten. */
+  Outcome lost(NodeState before, Exception failure) {
+    return new Outcome(last == null ? before : last.state(), Optional.empty(), failure);
+  }
+}

@@ -1,0 +1,83 @@
+package sh.crit.e2d.core.internal.engine.step;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.gossip.Questions.Outcome;
+import sh.crit.e2d.internal.gossip.Questions.Reply;
+
+/**
+ * Keeps two nodes from taking votes away at once, also when an alarm of etcd keeps them from the
+ * cluster's lock. A node first notes that it wants to, and then asks the others whether they do. Of
+ * two that overlap at least one sees the other, and refuses. Any thread.
+ */
+public final class Turn {
+  private static final String TOPIC = "restarting";
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String BUSY = "restarting its etcd or removing a member";
+
+  private final Questions questions;
+  private final AtomicBoolean taken = new AtomicBoolean();
+
+  Turn(Questions questions) {
+    this.questions = questions;
+  }
+
+  /** What a node does in its turn. */
+  public interface Work<T> {
+    T run() throws E2dException;
+  }
+
+  /** Answers the other nodes until the result is closed. */
+  public Gossip.Subscription answer() {
+    return questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> taken.toString());
+  }
+
+  /** Does the work, and tells everybody who asks meanwhile. */
+  public <T> T during(Work<T> work) throws E2dException {
+    if (!taken.compareAndSet(false, true)) {
+      throw refused("this node is " + BUSY + " already");
+    }
+    try {
+      return work.run();
+    } finally {
+      taken.set(false);
+    }
+  }
+
+  /**
+   * Refuses unless the nodes of these members leave their etcds running. Called {@link #during}.
+   *
+   * @param locked whether this node holds the lock. It still asks, because another may have begun
+   *     during an alarm, but it does not insist on an answer
+   */
+  public void requireFree(List<NodeInfo> present, List<Member> others, boolean locked)
+      throws E2dException {
+    for (NodeInfo node : present) {
+      if (others.stream().anyMatch(member -> member.isAt(node.peerUrl()))) {
+        Reply reply = questions.ask(node, TOPIC, "", TIMEOUT).join();
+        if (reply.outcome() == Outcome.ANSWERED && Boolean.parseBoolean(reply.text())) {
+          throw refused(node.name() + " is " + BUSY);
+        }
+        if (!locked && (reply.outcome() == Outcome.SILENT || reply.outcome() == Outcome.REFUSED)) {
+          throw refused(node.name() + " may be " + BUSY + ", and " + reply.text());
+        }
+      }
+    }
+  }
+
+  /** The failure of an order that may succeed later. */
+  public static E2dException refused(String why) {
+    return new E2dException(
+        ErrorCode.REFUSED_FOR_NOW,
+        "order",
+        "",
+        "refused: " + why + "; nothing was changed. Try again later");
+  }
+}

@@ -1,0 +1,293 @@
+package sh.crit.e2d.core.internal.operation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
+import sh.crit.e2d.core.internal.engine.observe.Endpoints;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+
+/**
+ * The cluster as an order finds it: read with a quorum now, and each voter asked whether it
+ * answers.
+ */
+public final class CurrentCluster {
+  private static final Duration READ = Duration.ofSeconds(5);
+
+  private final EtcdCluster client;
+  private final ClusterReading reading;
+  private final String node;
+  private final Predicate<Member> sick;
+
+  private CurrentCluster(
+      EtcdCluster client, ClusterReading reading, String node, Predicate<Member> sick) {
+    this.sick = sick;
+    this.client = client;
+    this.reading = reading;
+    this.node = node;
+  }
+
+  /**
+   * Reads the cluster.
+   *
+   * @throws E2dException NO_QUORUM or UNREACHABLE; no order about a cluster is carried out without
+   *     a quorum
+   */
+  public static CurrentCluster read(EtcdCluster client, Engine engine) throws E2dException {
+    List<String> endpoints = engine.snapshot().map(s -> Endpoints.of(s.seen())).orElse(List.of());
+    if (endpoints.isEmpty()) {
+      throw new E2dException(
+          ErrorCode.NO_QUORUM,
+          "order",
+          "",
+          "refused: this node's etcd does not run, and no other member"
+              + " is known; nothing was changed. e2d status shows why, and e2d"
+              + " resume starts the etcd of a paused node");
+    }
+    try {
+      return new CurrentCluster(
+          client,
+          withOwn(client.read(endpoints, READ), engine),
+          engine.snapshot().map(s -> s.seen().self().name()).orElse(""),
+          engine::isSick);
+    } catch (E2dException e) {
+      if (e.code() != ErrorCode.NO_QUORUM && e.code() != ErrorCode.UNREACHABLE) {
+        throw e;
+      }
+      throw withoutQuorum(e, engine.snapshot().map(s -> silent(s, engine)).orElse(""));
+    }
+  }
+
+  private static ClusterReading withOwn(ClusterReading read, Engine engine) {
+    return engine
+        .snapshot()
+        .map(EngineState::seen)
+        .map(seen ->
+            Endpoints.withOwn(
+                read,
+                seen.etcd().running(),
+                seen.etcd().data().value(),
+                engine.config().clientUrl()))
+        .orElse(read);
+  }
+
+  private static E2dException withoutQuorum(E2dException cause, String silent) {
+    return new E2dException(
+        cause.code(),
+        "order",
+        cause.subject(),
+        "refused: the cluster has no quorum ("
+            + cause.getMessage()
+            + ")"
+            + (silent.isEmpty() ? "" : "; not reachable: " + silent)
+            + "; nothing was changed. Start the missing members, or correct"
+            + " the addresses by which nodes find each other; only if the"
+            + " majority is permanently lost, use e2d recover",
+        cause);
+  }
+
+  /** The members whose nodes are absent from gossip. */
+  private static String silent(EngineState now, Engine engine) {
+    long oldest = now.atNanos() - engine.config().spec().presence().toNanos();
+    Set<String> there =
+        Stream.concat(
+                Stream.of(engine.config().peerUrl()),
+                CompetingNodes.heardSince(oldest, now.seen().peers().sightings()).stream()
+                    .map(NodeInfo::peerUrl))
+            .collect(Collectors.toSet());
+    List<Member> known = now.seen().etcd().data().value().map(d -> d.members()).orElse(List.of());
+    return labels(known.stream().filter(m -> there.stream().noneMatch(m::isAt)).toList());
+  }
+
+  /**
+   * Finds the member of this node: by the member ID in its data, even if it is listed at another
+   * address; without data, by its address.
+   */
+  public Optional<Member> own(Observation seen) {
+    DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
+    return data.isOf(reading.clusterId())
+        ? reading.member(data.memberId())
+        : reading.members().stream().filter(m -> m.isAt(seen.self().peerUrl())).findFirst();
+  }
+
+  /**
+   * Refuses while another member is leaving, because the plan would count on it.
+   *
+   * @param but the member that the order is about
+   * @throws E2dException PRECONDITION_FAILED when another one is leaving
+   */
+  public void requireNoneLeaving(List<NodeInfo> present, Member but) throws E2dException {
+    for (NodeInfo peer : present) {
+      boolean member =
+          reading.members().stream()
+              .anyMatch(m -> m.id() != but.id() && peer.data().isOf(reading.clusterId(), m.id()));
+      if (member && peer.stance().filter(s -> s == Stance.LEFT).isPresent()) {
+        throw NodeControl.refused(
+            "node "
+                + peer.name()
+                + " is leaving; wait until it has left, or cancel that with e2d resume on it");
+      }
+    }
+  }
+
+  /**
+   * Checks that the members are still the same.
+   *
+   * @throws E2dException PRECONDITION_FAILED when they are not
+   */
+  public void confirmMembers() throws E2dException {
+    ClusterReading now = client.read(endpoints(), READ);
+    if (now.clusterId() != reading.clusterId() || !ids(now).equals(ids(reading))) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "order",
+          HexId.format(reading.clusterId()),
+          "the members have changed since the plan was made; now they are "
+              + labels(now.members())
+              + ". Nothing was done; check the plan again");
+    }
+  }
+
+  private static Set<String> ids(ClusterReading reading) {
+    return reading.members().stream()
+        .map(m -> HexId.format(m.id()) + (m.learner() ? " learner" : ""))
+        .collect(Collectors.toSet());
+  }
+
+  public List<String> endpoints() {
+    return reading.members().stream().flatMap(m -> m.clientUrls().stream()).toList();
+  }
+
+  /** The node that the order was given to. */
+  public String node() {
+    return node;
+  }
+
+  public ClusterReading reading() {
+    return reading;
+  }
+
+  /** Finds a member by name, ID or peer URL. */
+  public Member named(String subject) throws E2dException {
+    return reading.members().stream()
+        .filter(m ->
+            m.name().equals(subject) || HexId.format(m.id()).equals(subject) || m.isAt(subject))
+        .findFirst()
+        .orElseThrow(() ->
+            new E2dException(
+                ErrorCode.NOT_FOUND,
+                "order",
+                subject,
+                "no member '" + subject + "'; the members are " + labels(reading.members())));
+  }
+
+  /** The voters that answer now, except one. */
+  public List<Member> healthyVotersBut(Member one) {
+    return reading.members().stream()
+        .filter(m -> !m.learner() && m.id() != one.id() && answers(m))
+        .filter(m -> !sick.test(m) || keepsUp(m))
+        .sorted(Comparator.comparingLong(Member::id))
+        .toList();
+  }
+
+  /** A member whose disk stands still tells its status, but is of no use to a quorum. */
+  private boolean keepsUp(Member member) {
+    try {
+      return client.read(member.clientUrls(), READ).clusterId() == reading.clusterId();
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+
+  public boolean answers(Member member) {
+    return tells(member, any -> true);
+  }
+
+  /** Whether a member answers with a status that passes a test. */
+  boolean tells(Member member, Predicate<MemberStatus> test) {
+    try {
+      return test.test(status(member));
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+
+  /** Another member can answer at a member's URL, for example through a load balancer. */
+  private MemberStatus status(Member member) throws E2dException {
+    for (String url : member.clientUrls()) {
+      MemberStatus status = client.status(url, READ);
+      if (status.memberId() == member.id()) {
+        return status;
+      }
+    }
+    throw new E2dException(
+        ErrorCode.UNREACHABLE,
+        "etcd.status",
+        member.name(),
+        labels(List.of(member)) + " does not answer at its client URL");
+  }
+
+  /**
+   * The versions of all members' etcds. A learner that was never started has none.
+   *
+   * @throws E2dException when a member does not report its version
+   */
+  public List<String> versions() throws E2dException {
+    List<String> versions = new ArrayList<>();
+    for (Member member : reading.members()) {
+      if (member.started() || !member.learner()) {
+        versions.add(status(member).version());
+      }
+    }
+    return versions;
+  }
+
+  /** The members that do not run this minor version, or do not answer. */
+  public List<Member> without(String minor) {
+    return reading.members().stream()
+        .filter(m -> !tells(m, status -> Lineage.line(status.version()).equals(minor)))
+        .toList();
+  }
+
+  public Optional<Member> leader() {
+    return reading.member(reading.leaderId());
+  }
+
+  /** The facts that a plan is based on. A change of them makes it invalid. */
+  public String basis() {
+    return HexId.format(reading.clusterId())
+        + " "
+        + reading.members().stream()
+            .sorted(Comparator.comparingLong(Member::id))
+            .map(m -> HexId.format(m.id()) + (m.learner() ? "~" : ""))
+            .collect(Collectors.joining(","));
+  }
+
+  public static String labels(List<Member> members) {
+    return members.stream().map(CurrentCluster::label).collect(Collectors.joining(", "));
+  }
+
+  public static String label(Member member) {
+    return member.name().isEmpty() ? HexId.format(member.id()) : member.name();
+  }
+}

@@ -1,0 +1,98 @@
+package sh.crit.e2d.core.internal.operation.maintenance;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
+
+/**
+ * Lifts etcd's alarm of a full database when there is room again, and explains one that returns.
+ */
+final class SpaceAlarm {
+  private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  /** The pause between two counts of what a full database has free. */
+  private static final long COUNT_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** An alarm that returns so soon was raised by a member with another quota. */
+  private static final long RETURNS_NANOS = Duration.ofMinutes(5).toNanos();
+
+  private static final Pattern FULL = Pattern.compile("memberID:(\\d+) +alarm:NOSPACE");
+
+  private final EngineParts parts;
+  private Optional<Long> countedNanos = Optional.empty();
+  private volatile Optional<Long> liftedNanos = Optional.empty();
+  private volatile String lowerQuota = "";
+
+  SpaceAlarm(EngineParts parts) {
+    this.parts = parts;
+  }
+
+  /** Forgets what was tried, because the database is another one. */
+  void reset() {
+    countedNanos = Optional.empty();
+    liftedNanos = Optional.empty();
+  }
+
+  /** An alarm that returns while this member has no room needs no other explanation. */
+  void noteNoRoom() {
+    liftedNanos = Optional.empty();
+  }
+
+  /** Why the alarm returns although there is room, if it does. */
+  Optional<String> warning() {
+    return Optional.of(lowerQuota)
+        .filter(line -> !line.isEmpty() && isLiftedLately(parts.scheduler().nanos()));
+  }
+
+  void acceptWrites(CurrentCluster cluster, Map<Member, MemberStatus> healthy, MemberStatus own)
+      throws E2dException {
+    long now = parts.scheduler().nanos();
+    if (!healthy.isEmpty()
+        && healthy.values().stream().allMatch(status -> NodeControl.file(status).hasRoom())) {
+      lowerQuota = isLiftedLately(now) ? lowerQuota(cluster, own) : "";
+      parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
+      liftedNanos = Optional.of(now);
+      LOG.info("the database has free space again, so etcd accepts writes");
+    } else if (countedNanos.filter(at -> now - at < COUNT_NANOS).isEmpty()) {
+      // etcd counts the pages of deleted keys with its next write, and lifting the alarm is one.
+      // The next write of a client brings the alarm back.
+      countedNanos = Optional.of(now);
+      parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
+    }
+  }
+
+  private boolean isLiftedLately(long now) {
+    return liftedNanos.filter(at -> now - at < RETURNS_NANOS).isPresent();
+  }
+
+  /** Until version 3.6 a member does not tell its quota, but whose alarm it is. */
+  private String lowerQuota(CurrentCluster cluster, MemberStatus own) {
+    String members =
+        own.problems().stream()
+            .flatMap(problem -> FULL.matcher(problem).results())
+            .map(alarm -> Long.parseUnsignedLong(alarm.group(1)))
+            .distinct()
+            .filter(id -> id != own.memberId())
+            .flatMap(id -> cluster.reading().member(id).stream())
+            .map(Member::name)
+            .collect(Collectors.joining(", "));
+    if (members.isEmpty()) {
+      return "";
+    }
+    return "etcd's alarm NOSPACE returns although the database has free space: "
+        + members
+        + " has a lower quota-backend-bytes in etcd.flags than"
+        + " this node; set the same value on all nodes";
+  }
+}

@@ -1,0 +1,390 @@
+package sh.crit.e2d.core.internal.operation.member;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.DatabaseFile;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.NodeState;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.SuccessorSigns;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineConfig;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.engine.Scheduler;
+import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
+import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.Questions;
+
+/**
+ * What all orders work with: the node's observations, its steps, and the lock on cluster changes.
+ */
+public final class NodeControl {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeControl.class);
+  private static final long TIMEOUT_SECONDS = 60;
+  private static final long SLICE_SECONDS = 1;
+  private static final Duration RENEWAL = Duration.ofSeconds(5);
+  private static final int LOOKS = 25;
+  private static final long PAUSE_MILLIS = 200;
+
+  private final EtcdCluster client;
+  private final Scheduler scheduler;
+  private final ClusterChangeLock lock;
+  private final Gossip gossip;
+  private final Questions questions;
+  private final Engine engine;
+  private final OrderWait wait;
+
+  public NodeControl(EngineParts parts, Engine engine, OrderWait wait) {
+    this.client = parts.cluster();
+    this.scheduler = parts.scheduler();
+    this.lock = new ClusterChangeLock(parts.lock(), parts.scheduler());
+    this.gossip = parts.gossip();
+    this.questions = parts.questions();
+    this.engine = engine;
+    this.wait = wait;
+  }
+
+  public EngineConfig config() {
+    return engine.config();
+  }
+
+  /** Whether a member is sick, so that it should lead only if no other can. */
+  public boolean isSick(Member member) {
+    return engine.isSick(member);
+  }
+
+  public EtcdCluster client() {
+    return client;
+  }
+
+  public boolean hasSecuredGossip() {
+    return gossip.state().secured();
+  }
+
+  /** The monotonic clock. */
+  public long nanos() {
+    return scheduler.nanos();
+  }
+
+  /** Whether this time has passed since a reading of {@link #nanos}. */
+  public boolean isOver(long sinceNanos, Duration time) {
+    return nanos() - sinceNanos >= time.toNanos();
+  }
+
+  /** Reads the cluster now, like {@link CurrentCluster#read}. */
+  public CurrentCluster cluster() throws E2dException {
+    return CurrentCluster.read(client, engine);
+  }
+
+  /** Whether a member answers a read through the quorum. */
+  public boolean serves(String clientUrl, Duration deadline) {
+    return serves(List.of(clientUrl), deadline);
+  }
+
+  /** Whether any of these members does. */
+  public boolean serves(List<String> clientUrls, Duration deadline) {
+    try {
+      return !client.read(clientUrls, deadline).members().isEmpty();
+    } catch (E2dException e) {
+      return false;
+    }
+  }
+
+  /** Makes a change while holding the cluster's lock, like {@link ClusterChangeLock#whileHeld}. */
+  public <T> T change(
+      CurrentCluster cluster, String what, Duration life, ClusterChangeLock.Work<T> work)
+      throws E2dException {
+    return lock.whileHeld(cluster.endpoints(), cluster.node(), what, life, work);
+  }
+
+  /**
+   * Renews the lock every few seconds, however often it is run. Continuing without the lock is
+   * safe: the next node checks by itself that all others answer.
+   */
+  public Runnable renewal(ClusterChangeLock.Lease lease) {
+    AtomicLong renewed = new AtomicLong(nanos());
+    return () -> {
+      if (isOver(renewed.get(), RENEWAL)) {
+        renewed.set(nanos());
+        try {
+          lease.renew();
+        } catch (E2dException e) {
+          LOG.debug("the lock may not last until etcd serves: {}", e.getMessage());
+        }
+      }
+    };
+  }
+
+  /** Asks another node, like {@link Questions#ask}. */
+  public CompletableFuture<Questions.Reply> ask(
+      NodeInfo node, String topic, String text, Duration timeout) {
+    return questions.ask(node, topic, text, timeout);
+  }
+
+  /**
+   * Waits for the reply to a question.
+   *
+   * @param meanwhile runs each second until then
+   */
+  public Questions.Reply reply(CompletableFuture<Questions.Reply> asked, Runnable meanwhile)
+      throws E2dException {
+    awaitEnd(asked.thenRun(() -> {}), meanwhile);
+    return asked.join();
+  }
+
+  public static DatabaseFile file(EtcdCluster.MemberStatus status) {
+    return new DatabaseFile(status.dbSize(), status.dbInUse(), status.dbQuota());
+  }
+
+  /** Whether etcd takes no writes because a database has reached its quota. */
+  public static boolean isFull(EtcdCluster.MemberStatus status) {
+    return status.problems().stream().anyMatch(problem -> problem.contains("NOSPACE"));
+  }
+
+  /** Whether the data directory is known to be empty. */
+  public boolean lacksData() {
+    return lastSeen()
+        .flatMap(s -> s.etcd().data().value())
+        .filter(DataDescriptor::isAbsent)
+        .isPresent();
+  }
+
+  /**
+   * The observation, after a short wait for the data, which is read anew when etcd starts or ends.
+   */
+  public Observation seenWithData() throws E2dException {
+    for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {
+      pause(PAUSE_MILLIS, "nothing was done");
+    }
+    return seen();
+  }
+
+  /**
+   * What the data directory holds.
+   *
+   * @throws E2dException PRECONDITION_FAILED when that is unknown
+   */
+  public static DataDescriptor data(Observation seen) throws E2dException {
+    Fact<DataDescriptor> fact = seen.etcd().data();
+    DataDescriptor data = fact.value().orElseGet(() -> DataDescriptor.unknown(fact.problem()));
+    if (data.state() == DataDescriptor.State.UNKNOWN) {
+      throw refused(
+          "the data directory could not be read (" + data.detail() + "); try again later");
+    }
+    return data;
+  }
+
+  /** The node's last observation; empty before the first. */
+  public Optional<Observation> lastSeen() {
+    return engine.snapshot().map(EngineState::seen);
+  }
+
+  public Observation seen() throws E2dException {
+    return snapshot().seen();
+  }
+
+  private EngineState snapshot() throws E2dException {
+    return engine
+        .snapshot()
+        .orElseThrow(() ->
+            refused(
+                engine.startProblem().isEmpty()
+                    ? "the node has just started and has not read its state yet; try again shortly"
+                    : "this node has not started: " + engine.startProblem()));
+  }
+
+  /**
+   * The nodes heard lately. The last message of a silent node does not count: it may be the reason
+   * for the order.
+   */
+  public List<NodeInfo> present() throws E2dException {
+    return CompetingNodes.heardSince(oldestPresence(), seen().peers().sightings());
+  }
+
+  /** The last messages of the nodes that are silent now, the longest silent first. */
+  public List<NodeInfo> silent() throws E2dException {
+    long oldest = oldestPresence();
+    return seen().peers().sightings().stream()
+        .filter(s -> s.heardNanos() < oldest)
+        .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
+        .map(PeerSighting::info)
+        .toList();
+  }
+
+  private long oldestPresence() throws E2dException {
+    return snapshot().atNanos() - engine.config().spec().presence().toNanos();
+  }
+
+  /** Refuses if the cluster has a quorum, and says what this node can do instead. */
+  public void requireNoCluster(Observation seen) throws E2dException {
+    if (seen.cluster().value().isPresent()) {
+      throw refused("the cluster has a quorum, so nothing is lost; " + howToJoin(seen));
+    }
+    if (seen.lockout().isPresent()) {
+      throw refused(
+          "the cluster may still have a quorum, which this node cannot see: "
+              + seen.lockout().get());
+    }
+  }
+
+  /** Refuses a restore or a recovery together with a node that is older than 1.1.0. */
+  public static void requireSupportedVersions(List<NodeInfo> nodes) throws E2dException {
+    Optional<String> conflict =
+        nodes.stream().flatMap(node -> node.versionConflict().stream()).findFirst();
+    if (conflict.isPresent()) {
+      throw refused(conflict.get());
+    }
+  }
+
+  private String howToJoin(Observation seen) {
+    if (seen.state().stance() != Stance.ACTIVE) {
+      return "use e2d resume to let this node participate again";
+    }
+    var cluster = seen.cluster().value().orElseThrow();
+    DataDescriptor data = seen.etcd().data().value().orElseGet(() -> DataDescriptor.unknown(""));
+    if (data.isIntact() && data.clusterId() != cluster.clusterId()) {
+      return "the data here belongs to another cluster, "
+          + HexId.format(data.clusterId())
+          + "; move the member directory away if you have abandoned that cluster";
+    }
+    if (data.isIntact() && cluster.member(data.memberId()).isPresent()) {
+      return "this node is a member of it";
+    }
+    boolean listed = cluster.members().stream().anyMatch(m -> m.isAt(config().peerUrl()));
+    return !listed && cluster.voters() >= config().spec().requiredClusterSize()
+        ? "this node is a spare, and replaces a member that leaves"
+        : "this node joins it automatically";
+  }
+
+  /** Changes the saved state. Returns when it is on disk. */
+  public void remember(UnaryOperator<NodeState> change) throws E2dException {
+    await(engine.remember(change));
+  }
+
+  /** Makes the node carry out a step. Returns when it is done. */
+  public void perform(Step step) throws E2dException {
+    await(engine.perform(step));
+  }
+
+  /**
+   * The same for a step that may take long, and fails by itself when it makes no progress.
+   *
+   * @param meanwhile runs each second until then
+   */
+  public void perform(Step step, Runnable meanwhile) throws E2dException {
+    awaitEnd(engine.perform(step), meanwhile);
+  }
+
+  public void takeStore() throws E2dException {
+    await(engine.takeStore());
+  }
+
+  /** Whether the node refuses to start or to restore because another cluster owns its store. */
+  public boolean waitsForOwner() {
+    return engine
+        .snapshot()
+        .filter(at -> at.decision().reason().equals(SuccessorSigns.OWNER_LIVES))
+        .isPresent();
+  }
+
+  /** Waits for {@link Engine#probeQuorum}. */
+  public StoreStanding probeQuorum(Duration timeout) throws E2dException {
+    CompletableFuture<StoreStanding> asked = engine.probeQuorum();
+    CompletableFuture<Void> done = asked.thenRun(() -> {});
+    long begin = nanos();
+    while (!endsSoon(done)) {
+      if (isOver(begin, timeout)) {
+        throw new E2dException(ErrorCode.UNREACHABLE, "order", "", "the store does not answer");
+      }
+    }
+    return asked.join();
+  }
+
+  private void awaitEnd(CompletableFuture<Void> done, Runnable meanwhile) throws E2dException {
+    while (!endsSoon(done)) {
+      meanwhile.run();
+    }
+  }
+
+  private void await(CompletableFuture<Void> done) throws E2dException {
+    long begin = nanos();
+    while (!isOver(begin, Duration.ofSeconds(TIMEOUT_SECONDS))) {
+      if (endsSoon(done)) {
+        return;
+      }
+    }
+    throw new E2dException(
+        ErrorCode.UNREACHABLE,
+        "order",
+        "",
+        "not done within " + TIMEOUT_SECONDS + " s; see e2d explain");
+  }
+
+  private boolean endsSoon(CompletableFuture<Void> done) throws E2dException {
+    try {
+      wait.await(done, SLICE_SECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof E2dException known) {
+        throw known;
+      }
+      throw new E2dException(
+          ErrorCode.FAILED, "order", "", "failed: " + e.getCause(), e.getCause());
+    } catch (InterruptedException e) {
+      throw interrupted("see e2d explain", e);
+    }
+  }
+
+  /**
+   * Waits between two attempts.
+   *
+   * @param outcome the state that an operator must know about if the wait is interrupted
+   */
+  public void pause(long millis, String outcome) throws E2dException {
+    try {
+      wait.pause(millis);
+    } catch (InterruptedException e) {
+      throw interrupted(outcome, e);
+    }
+  }
+
+  private static E2dException interrupted(String outcome, InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new E2dException(ErrorCode.CANCELLED, "order", "", "interrupted; " + outcome, cause);
+  }
+
+  public static E2dException refused(String why) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", why);
+  }
+
+  /** Why a node does not act by itself. Follows the node's name. */
+  public static String describe(Stance stance) {
+    return stance == Stance.PAUSED ? "is paused" : "is leaving, or has left";
+  }
+}

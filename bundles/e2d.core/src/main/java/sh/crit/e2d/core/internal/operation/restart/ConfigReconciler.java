@@ -1,0 +1,149 @@
+package sh.crit.e2d.core.internal.operation.restart;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.core.internal.engine.Engine;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.EngineState;
+import sh.crit.e2d.core.internal.operation.OrderService;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.notice.Notice;
+
+/**
+ * Restarts or upgrades etcd when the configuration requires it. Repeats the attempt until no other
+ * change of the cluster is in progress.
+ */
+public final class ConfigReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReconciler.class);
+
+  /** The leader restarts last, so that leadership moves once and not at each restart. */
+  private static final long YIELD_NANOS = Duration.ofSeconds(15).toNanos();
+
+  /** The pause after a refusal, because each refused upgrade has made a backup. */
+  private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final Duration READ = Duration.ofSeconds(2);
+
+  private final EngineParts parts;
+  private final Engine engine;
+  private final OrderService orders;
+  private Optional<Long> sinceNanos = Optional.empty();
+  private Optional<Long> refusedNanos = Optional.empty();
+  private volatile List<Notice> waiting = List.of();
+  private volatile List<String> unkept = List.of();
+
+  /** An etcd that is stopped, or does not serve yet, already differs in nothing. */
+  private volatile boolean restarting;
+
+  public ConfigReconciler(EngineParts parts, Engine engine, OrderService orders) {
+    this.parts = parts;
+    this.engine = engine;
+    this.orders = orders;
+  }
+
+  /** The pending restart, in one line; empty for none. */
+  public List<Notice> waiting() {
+    // An order may have restarted etcd since the last look.
+    EtcdProgram.Difference difference = parts.process().program().difference();
+    if (difference.wanted().isEmpty() && !restarting) {
+      return List.of();
+    }
+    List<Notice> last = waiting;
+    return last.isEmpty() && !difference.wanted().isEmpty()
+        ? List.of(
+            WaitingState.MOMENT
+                .of(pendingRestart(difference) + ": will be checked shortly")
+                .as(Notice::new))
+        : last;
+  }
+
+  /** Differences between the running etcd and the configuration that need no restart. */
+  public List<String> notices() {
+    return Stream.concat(parts.process().program().difference().found().stream(), unkept.stream())
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Checks, and restarts etcd if it is time to. Called by one thread at a time; may block for
+   * minutes.
+   */
+  public void reconcile() {
+    unkept = preserve();
+    EtcdProgram.Difference difference = parts.process().program().difference();
+    long now = parts.scheduler().nanos();
+    if (difference.wanted().isEmpty()) {
+      sinceNanos = Optional.empty();
+      refusedNanos = Optional.empty();
+      waiting = List.of();
+      return;
+    }
+    sinceNanos = sinceNanos.or(() -> Optional.of(now));
+    String pendingRestart = pendingRestart(difference);
+    if (leadsOthers() && now - sinceNanos.get() < YIELD_NANOS) {
+      waiting =
+          List.of(
+              WaitingState.MOMENT
+                  .of(pendingRestart + ": the leader waits for the other members to restart first")
+                  .as(Notice::new));
+    } else if (refusedNanos.filter(at -> now - at < PAUSE_NANOS).isEmpty()) {
+      act(pendingRestart);
+    }
+  }
+
+  /**
+   * Keeps what a return to the running program and its flags needs. Returns why that failed; empty
+   * if it did not.
+   */
+  private List<String> preserve() {
+    try {
+      parts.process().program().preserve();
+      parts.process().program().reviewFlags(() -> parts.serves(engine.config().clientUrl(), READ));
+      return List.of();
+    } catch (E2dException e) {
+      return List.of(e.getMessage());
+    }
+  }
+
+  private static String pendingRestart(EtcdProgram.Difference difference) {
+    return "etcd must restart for its new configuration ("
+        + String.join("; ", difference.wanted())
+        + ")";
+  }
+
+  private boolean leadsOthers() {
+    Optional<EngineState> snapshot = engine.snapshot();
+    Optional<ClusterReading> cluster = snapshot.flatMap(s -> s.seen().cluster().value());
+    return cluster
+        .filter(c -> c.voters() > 1)
+        .flatMap(c -> c.member(c.leaderId()))
+        .filter(m -> m.isServedAt(engine.config().clientUrl()))
+        .isPresent();
+  }
+
+  private void act(String pendingRestart) {
+    List<Notice> before = waiting;
+    waiting = List.of(WaitingState.MOMENT.of(pendingRestart + ": in progress").as(Notice::new));
+    restarting = true;
+    try {
+      LOG.info("{}: {}", pendingRestart, String.join("; ", orders.applyConfiguration().effects()));
+      waiting = List.of();
+    } catch (E2dException e) {
+      refusedNanos = Optional.of(parts.scheduler().nanos());
+      waiting =
+          List.of(WaitingState.RETRY.of(pendingRestart + ": " + e.getMessage()).as(Notice::new));
+      if (!waiting.equals(before)) {
+        LOG.info("{}", waiting.get(0).message());
+      }
+    } finally {
+      restarting = false;
+    }
+  }
+}

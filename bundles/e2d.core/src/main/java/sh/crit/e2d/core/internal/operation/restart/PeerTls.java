@@ -1,0 +1,106 @@
+package sh.crit.e2d.core.internal.operation.restart;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.core.internal.engine.observe.TlsMembers;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+
+/**
+ * Changes this member to TLS in a cluster that was founded without it. The members find its peer
+ * URL in their member list, which is changed right before the etcd here is restarted. They can use
+ * an https URL only if they have certificates themselves.
+ */
+final class PeerTls {
+  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration ANSWER = Duration.ofSeconds(3);
+  private static final long POLL_MILLIS = 100;
+
+  private final EtcdCluster client;
+  private final NodeControl control;
+
+  PeerTls(NodeControl control) {
+    this.client = control.client();
+    this.control = control;
+  }
+
+  /**
+   * The member of this node, if it is configured with TLS but the others still call it without. If
+   * its etcd has no certificates yet, it is first restarted with them.
+   *
+   * @throws E2dException PRECONDITION_FAILED while another member has no TLS, or while this one is
+   *     a learner that etcd would take for a voter afterwards
+   */
+  Optional<Member> due(Optional<CurrentCluster> answering) throws E2dException {
+    if (answering.isEmpty()) {
+      return Optional.empty();
+    }
+    CurrentCluster cluster = answering.get();
+    String wanted = control.config().peerUrl();
+    Optional<Member> own =
+        cluster
+            .own(control.seen())
+            .filter(m -> wanted.startsWith("https:") && m.isAt(wanted))
+            .filter(m -> !m.peerUrls().contains(wanted))
+            .filter(m -> TlsMembers.answers(client, m));
+    if (own.isPresent()) {
+      requireLastingRole(cluster, own.get());
+      requireTls(cluster.reading().members().stream().filter(m -> m.id() != own.get().id()));
+    }
+    return own;
+  }
+
+  private static void requireLastingRole(CurrentCluster cluster, Member own) throws E2dException {
+    if (own.learner() && cluster.versions().stream().anyMatch(Lineage::forgetsLearners)) {
+      throw NodeControl.refused("this node is still a learner; it changes to TLS as a voter");
+    }
+  }
+
+  /**
+   * A member that serves clients with TLS was started with certificates, which it also uses for its
+   * peers.
+   */
+  private void requireTls(Stream<Member> others) throws E2dException {
+    List<Member> without = others.filter(m -> !TlsMembers.answers(client, m)).toList();
+    if (!without.isEmpty()) {
+      throw NodeControl.refused(
+          "no TLS with a certificate from caCert yet on "
+              + CurrentCluster.labels(without)
+              + "; the members change to TLS when all have certificates, see allowPlaintext");
+    }
+  }
+
+  /**
+   * Changes the member list, and waits until the etcd here has it on disk, because etcd starts with
+   * the list in its data.
+   */
+  void announce(CurrentCluster cluster, Member own) throws E2dException {
+    String url = control.config().peerUrl();
+    String here = own.clientUrls().get(0);
+    client.readdress(cluster.endpoints(), own.id(), url, DEADLINE);
+    for (long left = DEADLINE.toMillis(); left > 0; left -= POLL_MILLIS) {
+      boolean known =
+          client.known(here, ANSWER).stream()
+              .anyMatch(m -> m.id() == own.id() && m.peerUrls().contains(url));
+      if (known) {
+        client.settle(here, DEADLINE);
+        return;
+      }
+      control.pause(POLL_MILLIS, "etcd keeps running here");
+    }
+    throw new E2dException(
+        ErrorCode.REFUSED_FOR_NOW,
+        "order",
+        here,
+        "the local etcd does not know its new peer URL yet, "
+            + url
+            + "; the change will be retried");
+  }
+}

@@ -1,0 +1,52 @@
+package sh.crit.e2d.core.internal.operation.restart;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.core.internal.engine.step.Turn;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.operation.PreparedOrder;
+
+/** This node's {@link Turn} for the restart of an etcd, which also heeds pods that are to end. */
+public final class RestartTurn implements AutoCloseable {
+  private final NodeControl control;
+  private final Turn turn;
+  private final PodSetReader pods;
+  private final Gossip.Subscription answering;
+  private volatile boolean closed;
+
+  public RestartTurn(NodeControl control, Turn turn, PodSetReader pods) {
+    this.pods = pods;
+    this.control = control;
+    this.turn = turn;
+    this.answering = turn.answer();
+  }
+
+  /** Carries out this node's restart, like {@link Turn#during}. */
+  public List<String> during(PreparedOrder.Action restart) throws E2dException {
+    return turn.during(restart::run);
+  }
+
+  /** Refuses like {@link Turn#requireFree}, and if a pod of these members is about to end. */
+  public void requireFree(List<Member> others, boolean locked) throws E2dException {
+    turn.requireFree(control.present(), others, locked);
+    // This comes last, because a node gives up its turn only after it has evicted a pod.
+    Optional<String> threat = pods.threatTo(others);
+    if (threat.isPresent()) {
+      throw Turn.refused(threat.get());
+    }
+  }
+
+  /** Whether this node is stopping. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    answering.close();
+  }
+}

@@ -1,0 +1,36 @@
+package sh.crit.e2d.internal.operation;
+
+import java.util.List;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * Plans the order that brings deleted keys back.
+ *
+ * <p><b>Lifecycle.</b> A plan is kept for a while, so that its confirmation means the same state
+ * and need not read it again. <b>Threading.</b> Any thread; a call is refused while another is at
+ * work. <b>Cancellation.</b> An interrupt ends the work between two transactions.
+ */
+public interface Undeletions {
+  /**
+   * Plans the order.
+   *
+   * @param confirming whether the operator has seen a plan, which is returned if it is still kept
+   */
+  PreparedOrder prepare(
+      Order.Undelete order, boolean confirming, Target target, Consumer<String> progress)
+      throws E2dException;
+
+  /**
+   * A cluster that takes writes.
+   *
+   * @param revision its revision when the order arrived
+   * @param endpoints the client URLs of its members
+   * @param room the bytes that the fullest member can take before it reaches its quota
+   */
+  record Target(long clusterId, long revision, List<String> endpoints, long room) {
+    public Target {
+      endpoints = List.copyOf(endpoints);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package sh.crit.e2d.snapshot.internal.incremental.chain;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+
+/**
+ * The changes that follow a backup without a gap.
+ *
+ * @param chunks in order, each complete
+ * @param broken why the chain ends before its last chunk; empty if it does not
+ */
+public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broken) {
+  public Chain {
+    chunks = List.copyOf(chunks);
+  }
+
+  /** Throws why it ends before its last chunk, if it does. */
+  public void requireWhole() throws E2dException {
+    if (broken.isPresent()) {
+      throw broken.get();
+    }
+  }
+
+  /** Why this node cannot read its end although that is not damaged; empty if it can. */
+  public Optional<E2dException> newerVersion() {
+    return broken.filter(e -> e.code() == ErrorCode.FAILED);
+  }
+
+  /** Returns the last revision of the chain; that of the backup if there is no chunk. */
+  public long reach() {
+    return last().map(chunk -> chunk.head().to()).orElse(base.origin().revision());
+  }
+
+  /** Adds the later changes of another chain. */
+  public Chain then(Chain other) {
+    List<Chunk> all = new ArrayList<>(chunks);
+    other.chunks().stream().filter(chunk -> chunk.head().to() > reach()).forEach(all::add);
+    return new Chain(base, all, other.broken());
+  }
+
+  /** Whether it has changes after that time. */
+  public boolean leadsBeyond(Instant wanted) {
+    return last().filter(chunk -> chunk.head().last().isAfter(wanted)).isPresent();
+  }
+
+  /** Returns the IDs of the backups after which its changes were recorded. */
+  public Set<String> bases() {
+    return chunks.stream().map(chunk -> chunk.head().base()).collect(Collectors.toSet());
+  }
+
+  /** Returns how many chunks were recorded, however they were merged since. */
+  public long length() {
+    return chunks.stream().mapToLong(chunk -> chunk.ends().size()).sum();
+  }
+
+  /**
+   * Returns the latest time at which the cluster reached that revision. Merging does not change it.
+   */
+  public Optional<Instant> time(long revision) {
+    long wanted = Math.min(revision, reach());
+    return chunks.stream()
+        .filter(chunk -> wanted > base.origin().revision())
+        .flatMap(chunk -> chunk.ends().stream())
+        .filter(end -> end.revision() >= wanted)
+        .findFirst()
+        .map(end -> Instant.ofEpochMilli(end.millis()))
+        .or(base::asOf);
+  }
+
+  /** Returns a position in the raft log that the chain includes; 0 if unknown. */
+  public OwnMember.Position position() {
+    return position(reach());
+  }
+
+  /** Returns a position in the raft log that the changes up to a revision include; 0 if unknown. */
+  public OwnMember.Position position(long revision) {
+    Origin origin = base.origin();
+    Chunk.End last =
+        chunks.stream()
+            .flatMap(chunk -> chunk.ends().stream())
+            .takeWhile(end -> end.revision() <= revision)
+            .reduce(
+                new Chunk.End(origin.revision(), 0, 0, 0),
+                (former, latter) -> latter.revision() > former.revision() ? latter : former);
+    return last.term() == 0
+        ? new OwnMember.Position(origin.term(), origin.index(), last.revision())
+        : new OwnMember.Position(last.term(), last.index(), last.revision());
+  }
+
+  /** Returns the size of its changes before compression. */
+  public long bytes() {
+    return chunks.stream().mapToLong(Chunk::bytes).sum();
+  }
+
+  public boolean leads() {
+    return !chunks.isEmpty();
+  }
+
+  public Optional<Chunk> last() {
+    return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.get(chunks.size() - 1));
+  }
+
+  /** Returns the SHA-256 that the next chunk must name. */
+  public String tip() {
+    return last().map(Chunk::sha256).orElse(base.stored().sha256());
+  }
+}

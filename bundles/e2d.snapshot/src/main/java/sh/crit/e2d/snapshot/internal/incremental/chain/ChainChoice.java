@@ -1,0 +1,207 @@
+package sh.crit.e2d.snapshot.internal.incremental.chain;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.etcd.WatchBacklog;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.AwaitedBackup;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.BackupRequests;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainRecording;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainSwitch;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainWatch;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.HistoryProbe;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+
+/**
+ * Chooses the chain that the recorder's watch continues, and moves the watch on to the chain of
+ * each new backup. One thread at a time.
+ */
+public final class ChainChoice {
+  private static final Logger LOG = LoggerFactory.getLogger(ChainChoice.class);
+
+  /** A longer chain is slow to read, so a new backup begins the next one. */
+  private static final int MAX_OBJECTS = 5_000;
+
+  /**
+   * Readers remember the end of each original, also after it was merged. This is more than one a
+   * second for a day.
+   */
+  private static final int MAX_ORIGINALS = 100_000;
+
+  /** How soon backups by other nodes are noticed. */
+  private static final Duration SEARCH = Duration.ofMinutes(1);
+
+  /** Requests cost money, and while nothing is written a new backup has no changes to get. */
+  private static final Duration IDLE_SEARCH = Duration.ofMinutes(15);
+
+  private final Recorder.Sources sources;
+  private final InstantSource clock;
+  private final ChainRecording.RecentTimes times;
+  private final AwaitedBackup waiting;
+  private final BackupRequests requests;
+  private final ChainEnds ends;
+  private HistoryProbe probe;
+  private String abandoned = ""; // the backup whose chain has failed last
+  private Instant searched = Instant.EPOCH;
+  private boolean written; // since the last search
+  private volatile boolean searchWanted;
+
+  public ChainChoice(
+      Recorder.Sources sources,
+      InstantSource clock,
+      ChainRecording.RecentTimes times,
+      AwaitedBackup waiting,
+      BackupRequests requests) {
+    this.sources = sources;
+    this.clock = clock;
+    this.times = times;
+    this.waiting = waiting;
+    this.requests = requests;
+    this.probe = new HistoryProbe(sources, Optional.empty());
+    this.ends = new ChainEnds(sources);
+  }
+
+  public void measureBacklogIn(Path file) {
+    probe = new HistoryProbe(sources, Optional.of(file));
+  }
+
+  /** Makes a search for a new backup due. Any thread. */
+  public void wantSearch() {
+    searchWanted = true;
+  }
+
+  public boolean isSearchDue(ChainWatch watch) {
+    written |= watch.isDue() || watch.next().isPresent();
+    Instant now = clock.instant();
+    return searchWanted
+        || now.isAfter(searched.plus(written ? SEARCH : IDLE_SEARCH))
+        || now.isBefore(searched);
+  }
+
+  /**
+   * Must be called before the store is listed, so that a backup during the listing is not missed.
+   */
+  public void beginSearch() {
+    searched = clock.instant();
+    searchWanted = false;
+    written = false;
+  }
+
+  /** The chain of this backup is not continued once there is a newer backup. */
+  public void abandon(String backup) {
+    abandoned = backup;
+  }
+
+  /** Returns a watch for a chain, which asks etcd for as few past changes as possible. */
+  public ChainWatch open(Catalog catalog, Listing listing, Chain chain, Consumer<Entry> rollback)
+      throws E2dException {
+    ChainRecording newest = ends.recording(catalog, chain);
+    Optional<ChainWatch> kept = waiting.takeFor(chain.base());
+    if (kept.isPresent()) {
+      kept.get().switchTo(newest);
+      return kept.get();
+    }
+    ends.requireReach(chain, rollback);
+    Optional<Chain> former =
+        ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
+    if (former.isPresent() && probe.compareHash(chain) != OwnMember.Lineage.OTHER) {
+      try {
+        requireSmallBacklog(former.get());
+        ChainWatch watch =
+            new ChainWatch(sources, clock, times, listing, ends.recording(catalog, former.get()));
+        watch.switchTo(newest);
+        return watch;
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.COMPACTED, ErrorCode.SNAPSHOT_DAMAGED);
+        LOG.debug("the chain of the former backup is not continued", e);
+      }
+    }
+    // If there is a chunk, its last revision is compared when etcd sends it.
+    if (!chain.leads()) {
+      requireSameHistory(catalog, listing, chain);
+    }
+    requireSmallBacklog(chain);
+    return new ChainWatch(sources, clock, times, listing, newest);
+  }
+
+  /** An upgrade is the usual occasion for a rollback, and needs a new backup anyway. */
+  private void requireSameHistory(Catalog catalog, Listing listing, Chain chain)
+      throws E2dException {
+    OwnMember.Lineage found = probe.compare(catalog, listing, chain);
+    if (found == OwnMember.Lineage.OTHER) {
+      throw ChainRecording.gap(chain.base(), chain.reach(), "etcd has a different history there");
+    }
+    if (found == OwnMember.Lineage.UNKNOWN
+        && chain.base().origin().hasOtherEtcd(sources.member().status().version())) {
+      throw ChainRecording.gap(chain.base(), chain.reach(), "etcd's version has changed");
+    }
+  }
+
+  private void requireSmallBacklog(Chain chain) throws E2dException {
+    ends.requireNear(chain.base(), chain.reach());
+    if (probe.hasLargeBacklog(chain)) {
+      throw ChainRecording.gap(
+          chain.base(),
+          chain.reach(),
+          "etcd seems to have more than %s MiB of later changes, and sending them would delay its clients"
+              .formatted(WatchBacklog.MAX_BYTES >> 20));
+    }
+  }
+
+  /**
+   * Looks for a new backup.
+   *
+   * @return false if the watch cannot go on, as when the store has lost a part of its chain
+   */
+  public boolean follow(Catalog catalog, ChainWatch watch) throws E2dException {
+    ChainRecording current = watch.chain();
+    ends.requireNear(current.base(), current.reach());
+    if (watch.next().filter(ChainSwitch::hasBegun).isPresent()) {
+      return true;
+    }
+    beginSearch();
+    Optional<Entry> found = catalog.listing().verifiedOf(sources.member().status().clusterId());
+    if (found.isEmpty()) {
+      return false;
+    }
+    Entry newest = found.get();
+    if (watch.next().filter(next -> next.target().base().id().equals(newest.id())).isPresent()) {
+      return true;
+    }
+    if (!newest.id().equals(current.base().id())) {
+      Chain chain = sources.chains().follow(catalog, newest);
+      boolean covered = chain.broken().isEmpty() && watch.covers(newest);
+      if (covered) {
+        watch.switchTo(ends.recording(catalog, chain));
+      }
+      return covered;
+    }
+    if (watch.next().isPresent()) {
+      return false;
+    }
+    // Merging frees names, so a recorder that has stood still may have missed that another went on.
+    Chain stored = sources.chains().follow(catalog, newest);
+    if (stored.length() != current.chunks()) {
+      return false;
+    }
+    if (stored.chunks().size() >= MAX_OBJECTS || stored.length() >= MAX_ORIGINALS) {
+      requests.want(BackupCause.CHAIN_TOO_LONG);
+    } else if (sources.chunks().hasOtherFormThan(newest)) {
+      requests.want(BackupCause.FORMAT_CHANGED);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,106 @@
+package sh.crit.e2d.snapshot.internal.incremental.chain;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.etcd.WatchBacklog;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.snapshot.RestoreTime;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.ChainRecording;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
+
+/** Finds out where, and whether, the member can continue the chains in the store. */
+public record ChainEnds(Recorder.Sources sources) {
+  /** The chain of an older backup than these has ended long ago. */
+  private static final int BACKUPS_SEARCHED = 3;
+
+  /** Reads the chain of a backup, which must be readable to its end. */
+  public Chain whole(Catalog catalog, Entry base) throws E2dException {
+    Chain chain = sources.chains().follow(catalog, base);
+    if (chain.newerVersion().isPresent()) {
+      throw ChainRecording.gap(
+          chain.base(), chain.reach(), "a newer version of e2d recorded the later changes");
+    }
+    chain.requireWhole();
+    return chain;
+  }
+
+  /** Prepares to continue a chain. */
+  ChainRecording recording(Catalog catalog, Chain chain) throws E2dException {
+    return new ChainRecording(
+        chain, sources.chunks().last(catalog.store(), chain), sources.member().position());
+  }
+
+  /**
+   * Returns the chain of a former backup, if a recorder has ended before it moved on from that. It
+   * either lacks changes that a standby needs, or has some that etcd need not send again.
+   *
+   * @param newest the chain of the newest backup
+   */
+  Optional<Chain> unfinished(Catalog catalog, Listing listing, Chain newest) throws E2dException {
+    if (newest.leads()) {
+      return Optional.empty();
+    }
+    Optional<Chain> former = previous(catalog, listing, newest.base());
+    long revision = sources.member().status().revision();
+    return former.filter(c -> c.reach() != newest.reach() && c.reach() <= revision);
+  }
+
+  /** Returns the last chain with changes before a backup in its timeline, unless that is broken. */
+  public Optional<Chain> previous(Catalog catalog, Listing listing, Entry base)
+      throws E2dException {
+    List<Entry> formers =
+        listing.entries().stream()
+            .filter(e -> !e.id().equals(base.id()) && e.sameTimeline(base))
+            .filter(e -> e.origin().revision() <= base.origin().revision() && !e.isContradicted())
+            .limit(BACKUPS_SEARCHED)
+            .toList();
+    for (Entry former : formers) {
+      if (sources.chunks().hasOtherFormThan(former)) {
+        break;
+      }
+      Chain chain = sources.chains().follow(catalog, former);
+      if (chain.leads() || chain.broken().isPresent()) {
+        return Optional.of(chain).filter(c -> c.broken().isEmpty());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Checks that etcd can send the changes after a revision without holding up its clients. */
+  void requireNear(Entry base, long reach) throws E2dException {
+    long behind = sources.member().status().revision() - reach;
+    if (behind > RestoreTime.BUMP / 2) {
+      throw ChainRecording.gap(base, reach, "a restore has raised etcd's revision");
+    }
+    if (behind > WatchBacklog.MAX_REVISIONS) {
+      throw ChainRecording.gap(
+          base,
+          reach,
+          "etcd is more than %s revisions ahead, and sending them would delay its clients"
+              .formatted(WatchBacklog.MAX_REVISIONS));
+    }
+  }
+
+  /** Checks that the cluster has reached the end of the chain. */
+  void requireReach(Chain chain, Consumer<Entry> rollback) throws E2dException {
+    EtcdCluster.MemberStatus now = sources.member().status();
+    if (now.revision() < chain.reach()) {
+      // A new leader may not have applied all committed entries.
+      sources.member().askQuorum();
+      now = sources.member().status();
+    }
+    if (now.revision() < chain.reach()) {
+      // By the next backup, new writes may hide that.
+      if (now.clusterId() == chain.base().origin().clusterId()) {
+        rollback.accept(chain.base());
+      }
+      throw ChainRecording.gap(
+          chain.base(), chain.reach(), "etcd is only at revision " + now.revision());
+    }
+  }
+}

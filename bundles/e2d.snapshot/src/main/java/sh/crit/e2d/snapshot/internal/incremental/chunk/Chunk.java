@@ -1,0 +1,88 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.time.Instant;
+import java.util.List;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+
+/**
+ * A chunk of changes that was read and is complete. A merged one begins like its first original,
+ * and ends like its last, whose hash it has.
+ *
+ * @param object its name in the store
+ * @param sha256 of its content, hexadecimal
+ * @param sealed whether it was encrypted
+ * @param bytes its size when it is unpacked
+ * @param ends one for each original that it holds
+ */
+public record Chunk(
+    String object, Head head, String sha256, boolean sealed, long bytes, List<End> ends) {
+
+  /** The last revision of an original, its time, and the position in the raft log. */
+  public record End(long revision, long millis, long term, long index) {}
+
+  /** Describes the object that holds these neighbours. */
+  public static Chunk merged(String object, List<Chunk> parts) {
+    Head first = parts.get(0).head();
+    Chunk end = parts.get(parts.size() - 1);
+    Head last = end.head();
+    return new Chunk(
+        object,
+        new Head(
+            first.base(),
+            first.clusterId(),
+            first.number(),
+            first.from(),
+            last.to(),
+            first.first(),
+            last.last(),
+            last.term(),
+            last.index(),
+            first.previous()),
+        end.sha256(),
+        parts.stream().allMatch(Chunk::sealed),
+        parts.stream().mapToLong(Chunk::bytes).sum(),
+        parts.stream().flatMap(part -> part.ends().stream()).toList());
+  }
+
+  public BackupObjectNames.Place place() {
+    return new BackupObjectNames.Place(
+        head.base(), head.number(), head.from(), head.number() + ends.size() - 1);
+  }
+
+  public boolean continues(Chunk before) {
+    return head.base().equals(before.head.base())
+        && head.clusterId() == before.head.clusterId()
+        && head.number() == before.place().last() + 1
+        && head.from() == before.head.to() + 1
+        && head.previous().equals(before.sha256);
+  }
+
+  /**
+   * The header of a chunk.
+   *
+   * @param base the id of the backup that the chain follows
+   * @param number in the chain, from 1 on
+   * @param from its first revision
+   * @param to its last revision
+   * @param first when the first revision was observed, in milliseconds
+   * @param last when the last revision was observed
+   * @param term a raft term that the chain reaches with this chunk; 0 if unknown
+   * @param index a raft index up to which the chain is complete; 0 if unknown
+   * @param previous the SHA-256 of the previous chunk, or of the backup's object in the first one
+   */
+  public record Head(
+      String base,
+      long clusterId,
+      long number,
+      long from,
+      long to,
+      Instant first,
+      Instant last,
+      long term,
+      long index,
+      String previous) {
+    BackupObjectNames.Place place() {
+      return new BackupObjectNames.Place(base, number, from, number);
+    }
+  }
+}

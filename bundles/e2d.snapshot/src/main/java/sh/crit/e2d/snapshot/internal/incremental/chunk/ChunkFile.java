@@ -1,0 +1,172 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.PositionedInput;
+import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Holds unpacked chunks between their download and their replay. The file has no name, so a killed
+ * process leaves nothing behind. It consists of blocks, because several chunks of unknown sizes
+ * arrive at a time. Safe for several threads.
+ */
+public final class ChunkFile implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkFile.class);
+  private static final int BLOCK = ChunkInput.BLOCK;
+
+  private final Path directory;
+  private final long mostBytes;
+  private final Deque<Integer> free = new ArrayDeque<>();
+
+  /** Not a channel, which the interruption of one thread would close for all. */
+  private RandomAccessFile file;
+
+  private int blocks;
+  private boolean closed;
+
+  /** The file is only created when something is written. */
+  public ChunkFile(Path directory, long mostBytes) {
+    this.directory = directory;
+    this.mostBytes = mostBytes;
+  }
+
+  /** Downloads and checks a chunk, a second time if it seems damaged. */
+  public Copy download(ChunkStore chunks, Store store, String object) throws E2dException {
+    return Failures.rereadIfDamaged(() -> {
+      Copy copy = new Copy();
+      copy.chunk = chunks.read(store, object, copy);
+      return copy;
+    });
+  }
+
+  private synchronized int allocate() throws IOException {
+    if (closed || (free.isEmpty() && (long) blocks * BLOCK >= mostBytes)) {
+      throw new IOException("there is not enough free space");
+    }
+    if (file == null) {
+      file = ScratchFile.openUnnamed(directory);
+    }
+    return free.isEmpty() ? blocks++ : free.pop();
+  }
+
+  private synchronized void writeAt(long at, byte[] bytes, int offset, int length)
+      throws IOException {
+    file.seek(at);
+    file.write(bytes, offset, length);
+  }
+
+  private synchronized void readAt(long at, byte[] bytes, int offset, int length)
+      throws IOException {
+    file.seek(at);
+    file.readFully(bytes, offset, length);
+  }
+
+  private synchronized void release(List<Integer> used) {
+    free.addAll(used);
+    used.clear();
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    try {
+      if (file != null) {
+        file.close();
+      }
+    } catch (IOException e) {
+      LOG.debug("the file with unpacked changes cannot be closed", e);
+    }
+  }
+
+  /** A chunk that was checked, with its content unless the disk has refused that. */
+  public final class Copy implements ChunkReader.Sink {
+    private final List<Integer> used = new ArrayList<>();
+    private long size;
+    private Chunk chunk;
+    private IOException failure;
+
+    public Chunk chunk() {
+      return chunk;
+    }
+
+    boolean isWhole() {
+      return failure == null;
+    }
+
+    @Override
+    public boolean wants(long revision) {
+      return false;
+    }
+
+    @Override
+    public void revision(Revision revision) {}
+
+    @Override
+    public void content(byte[] bytes, int offset, int length) {
+      try {
+        for (int done = 0; done < length && isWhole(); ) {
+          if (size % BLOCK == 0) {
+            used.add(allocate());
+          }
+          int part = inBlock(size, length - done);
+          writeAt(place(size), bytes, offset + done, part);
+          size += part;
+          done += part;
+        }
+      } catch (IOException e) {
+        failure = e;
+      }
+    }
+
+    private static int inBlock(long position, long length) {
+      return (int) Math.min(length, BLOCK - position % BLOCK);
+    }
+
+    private long place(long position) {
+      return (long) used.get((int) (position / BLOCK)) * BLOCK + position % BLOCK;
+    }
+
+    /** Passes its content on, once, and leaves its room to other chunks. */
+    public void drainTo(ChunkReader.Sink sink, Path spool) throws E2dException {
+      try {
+        if (!isWhole()) {
+          throw failure;
+        }
+        new ChunkReader(chunk.object(), new PositionedInput(0, this::read), spool)
+            .readChecked(sink);
+      } catch (IOException e) {
+        throw new E2dException(
+            ErrorCode.STORAGE_UNUSABLE,
+            "snapshot.fetch",
+            directory.toString(),
+            "changes cannot be unpacked in %s: %s; check space and permissions"
+                .formatted(directory, FileErrors.reason(e)),
+            e);
+      } finally {
+        release(used);
+      }
+    }
+
+    private int read(long position, byte[] bytes, int offset, int length) throws IOException {
+      if (position == size) {
+        return -1;
+      }
+      int part = inBlock(position, Math.min(length, size - position));
+      readAt(place(position), bytes, offset, part);
+      return part;
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import sh.crit.e2d.internal.etcd.data.Bytes;
+
+/**
+ * The unpacked bytes of a chunk. A chunk has very many small fields, so they are hashed a block at
+ * a time, and read without the locks of the JDK's buffered stream.
+ */
+final class ChunkInput extends InputStream {
+  static final int BLOCK = 32 << 10;
+
+  private final InputStream from;
+  private final byte[] block = new byte[BLOCK];
+  private Receiver receiver = (bytes, offset, length) -> {};
+  private int passed;
+  private int position;
+  private int limit;
+  private long count;
+
+  /** Receives the bytes that were read or skipped, at the latest in {@link #settle}. */
+  interface Receiver {
+    void accept(byte[] bytes, int offset, int length);
+  }
+
+  ChunkInput(InputStream from) {
+    this.from = from;
+  }
+
+  void passTo(Receiver next) {
+    receiver = next;
+  }
+
+  /** Passes on all bytes up to the current position, and returns that position. */
+  long settle() {
+    receiver.accept(block, passed, position - passed);
+    count += position - passed;
+    passed = position;
+    return count;
+  }
+
+  boolean hasMore() throws IOException {
+    if (position == limit) {
+      settle();
+      limit = from.readNBytes(block, 0, block.length);
+      position = 0;
+      passed = 0;
+    }
+    return position < limit;
+  }
+
+  @Override
+  public int read() throws IOException {
+    return position < limit || hasMore() ? block[position++] & 0xff : -1;
+  }
+
+  @Override
+  public int read(byte[] bytes, int offset, int length) throws IOException {
+    int taken = (int) skip(length);
+    System.arraycopy(block, position - taken, bytes, offset, taken);
+    return taken == 0 && length > 0 ? -1 : taken;
+  }
+
+  @Override
+  public long skip(long length) throws IOException {
+    int taken = length > 0 && hasMore() ? (int) Math.min(length, limit - position) : 0;
+    position += taken;
+    return taken;
+  }
+
+  /** Reads a key or a value. A damaged length allocates no memory for bytes that are missing. */
+  Bytes take(int length) throws IOException {
+    if (length <= limit - position) {
+      position += length;
+      return Bytes.of(block, position - length, length);
+    }
+    return Bytes.of(exactly(length));
+  }
+
+  byte[] exactly(int length) throws IOException {
+    byte[] bytes = readNBytes(length);
+    if (bytes.length < length) {
+      throw new EOFException();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,235 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.FinishingOutputStream;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.codec.Codecs;
+import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.merge.MergedChunks;
+import sh.crit.e2d.snapshot.internal.incremental.recorder.PendingRevisions;
+import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
+import sh.crit.e2d.snapshot.internal.pipeline.CountedOutput;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.pipeline.Restore;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.Upload;
+
+/**
+ * Stores chunks, encrypted if backups are. Safe for several threads.
+ *
+ * @param form that of backups, which new chunks follow; existing ones are recognised by their
+ *     content
+ * @param spool the directory for revisions that are too large for the heap
+ */
+public record ChunkStore(
+    SnapshotCipher cipher, Optional<Path> caKey, BackupFormat form, Path spool) {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
+
+  /** The length of the header of encrypted objects, which its last bytes authenticate. */
+  private static final int HEADER_BYTES = 96;
+
+  private static final int HIGHEST_VERSION = 31;
+
+  private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
+  private static final CompressionSettings ZSTD = new CompressionSettings(Compression.ZSTD, 1);
+
+  /** Whether new chunks are encrypted. */
+  public boolean encrypted() {
+    return form.encrypted();
+  }
+
+  /**
+   * Whether chunks are to be encrypted with another key than the backup that they follow, or not.
+   */
+  public boolean hasOtherFormThan(Entry base) throws E2dException {
+    return encrypted() != base.seal().isPresent()
+        || (encrypted() && base.hasOtherKey(Optional.of(cipher.keyId(caKey.orElseThrow()))));
+  }
+
+  /**
+   * Writes a chunk. After an encrypted backup it is encrypted too, as others would not count.
+   *
+   * @param base the backup that it follows
+   * @return its SHA-256
+   * @throws E2dException PRECONDITION_FAILED when another node has written one with that name
+   */
+  public String write(
+      Catalog catalog,
+      Entry base,
+      Chunk.Head head,
+      Map<Long, Long> leases,
+      PendingRevisions revisions)
+      throws E2dException {
+    String object = catalog.names().chunk(head.place());
+    String url = catalog.store().url(object);
+    try (Upload upload = catalog.store().write(object);
+        FinishingOutputStream packed = pack(url, base, revisions.isFull(), upload.stream())) {
+      String sha256 = ChunkWriter.write(head, leases, revisions, packed);
+      packed.finish();
+      upload.complete(Condition.ABSENT);
+      return sha256;
+    } catch (IOException e) {
+      throw Failures.of("snapshot.delta", url, e);
+    }
+  }
+
+  /**
+   * Opens the layers around a chunk. The stored format has gzip around every chunk that is not
+   * padded, so gzip of level 0 wraps what it is not to compress.
+   */
+  private FinishingOutputStream pack(String url, Entry base, boolean full, OutputStream upload)
+      throws IOException, E2dException {
+    OutputStream to = new CountedOutput(upload, url);
+    if (form.padded()) {
+      return Codecs.packInto(form.packing(), url, cipher.sealPadded(Restore.key(caKey, url), to));
+    }
+    if (encrypted() || base.seal().isPresent()) {
+      return Codecs.packInto(CompressionSettings.GZIP_STORED, url, seal(url, true, to));
+    }
+    CompressionSettings packing = unencryptedPacking(full);
+    return packing.compression() == Compression.ZSTD
+        ? Codecs.packInto(packing, url, Codecs.pack(CompressionSettings.GZIP_STORED, url, to, 1))
+        : Codecs.pack(packing, url, to, 1);
+  }
+
+  /**
+   * A full chunk means that etcd is busy, and zstd takes a fraction of gzip's CPU time. A quiet
+   * node saves the memory of zstd's library.
+   */
+  private CompressionSettings unencryptedPacking(boolean full) {
+    return switch (form.packing().compression()) {
+      case ZSTD -> form.packing();
+      case GZIP -> GZIP;
+      case NONE -> full && Codecs.hasZstd() ? ZSTD : GZIP;
+    };
+  }
+
+  /** Encrypts if this node does, or if readers expect it. */
+  public FinishingOutputStream seal(String url, boolean expected, OutputStream to)
+      throws IOException, E2dException {
+    return encrypted() || expected
+        ? cipher.seal(Restore.key(caKey, url), to)
+        : Codecs.pack(CompressionSettings.NONE, url, to, 1);
+  }
+
+  /** Reads and checks a chunk, also one that has been merged into another since it was listed. */
+  public Chunk read(Store store, String object, ChunkReader.Sink sink) throws E2dException {
+    String url = store.url(object);
+    try (InputStream stored = new CountedInput(MergedChunks.open(store, object), url)) {
+      return MergedChunks.read(
+          store, object, stored, original -> decode(url, object, original, sink));
+    } catch (IOException e) {
+      throw Failures.of("snapshot.delta", url, e);
+    }
+  }
+
+  private Chunk decode(String url, String object, InputStream stored, ChunkReader.Sink sink)
+      throws IOException, E2dException {
+    BufferedInputStream in = new BufferedInputStream(stored);
+    boolean sealed =
+        SealFormat.of(Codecs.peek(in, SealFormat.HEAD_BYTES))
+            .equals(Optional.of(SealFormat.SEALED));
+    try (InputStream plain = unpack(url, sealed ? open(url, in) : in)) {
+      return new ChunkReader(url, plain, spool).read(object, sealed, sink);
+    }
+  }
+
+  /** Reads a chunk only to check it; a second time if it seems damaged. */
+  public Chunk check(Store store, String object) throws E2dException {
+    return Failures.rereadIfDamaged(() -> read(store, object, only(0, revision -> {})));
+  }
+
+  private InputStream open(String url, BufferedInputStream in) throws IOException, E2dException {
+    Path key = Restore.key(caKey, url);
+    in.mark(HEADER_BYTES);
+    try {
+      return cipher.open(SealFormat.SEALED, key, url, in);
+    } catch (UnusableObjectException e) {
+      if (e.error().code() != ErrorCode.SNAPSHOT_UNSUPPORTED) {
+        throw e;
+      }
+      in.reset();
+      throw isAltered(key, url, in.readNBytes(HEADER_BYTES))
+          ? UnusableObjectException.damaged(url, "is damaged: its header was altered")
+          : ChunkReader.newer(url);
+    }
+  }
+
+  /**
+   * Whether the header has no version that a newer program may write, or proves to be one of a
+   * known version with another number in it.
+   */
+  private boolean isAltered(Path key, String url, byte[] header) throws IOException, E2dException {
+    int found = ByteBuffer.wrap(header).getInt(SealFormat.SEALED.magic().length);
+    if (found <= SealFormat.SEALED.newestVersion() || found > HIGHEST_VERSION) {
+      return true;
+    }
+    for (int version = 1; version <= SealFormat.SEALED.newestVersion(); version++) {
+      ByteBuffer.wrap(header).putInt(SealFormat.SEALED.magic().length, version);
+      try {
+        cipher.open(SealFormat.SEALED, key, url, new ByteArrayInputStream(header)).close();
+        return true;
+      } catch (UnusableObjectException e) {
+        LOG.debug("it is not of encryption version {}: {}", version, e.getMessage());
+      }
+    }
+    return false;
+  }
+
+  /** Returns the last revision of a chain; empty without a chunk. */
+  public Optional<Revision> last(Store store, Chain chain) throws E2dException {
+    AtomicReference<Revision> last = new AtomicReference<>();
+    if (chain.last().isPresent()) {
+      Chunk chunk = chain.last().get();
+      Failures.rereadIfDamaged(
+          () -> read(store, chunk.object(), only(chunk.head().to(), last::set)));
+    }
+    return Optional.ofNullable(last.get());
+  }
+
+  /** A sink for one revision; for none if that is 0. */
+  private static ChunkReader.Sink only(long wanted, Consumer<Revision> receiver) {
+    return new ChunkReader.Sink() {
+      @Override
+      public boolean wants(long revision) {
+        return revision == wanted;
+      }
+
+      @Override
+      public void revision(Revision revision) {
+        receiver.accept(revision);
+      }
+    };
+  }
+
+  private static InputStream unpack(String url, InputStream opened) throws IOException {
+    BufferedInputStream packed = new BufferedInputStream(opened);
+    if (Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES)) == Compression.NONE) {
+      throw UnusableObjectException.damaged(url, "is not a chunk of changes");
+    }
+    return Codecs.decompress(url, packed);
+  }
+}

@@ -1,0 +1,87 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
+import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
+
+/**
+ * Finds stretches of history that have no gap. It goes by names and last chunks, so it knows of
+ * damage only where this node has found it, or a command has noted it in a backup's description.
+ * Safe for several threads.
+ */
+public record Spans(Chains chains) {
+
+  /**
+   * Returns the latest one of the current timeline; empty without a good backup. What a clock that
+   * was ahead has stored counts as a gap.
+   */
+  public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
+    WrongTimes times = new WrongTimes(listing, now);
+    Optional<Entry> newest = listing.best();
+    List<Entry> backups =
+        listing.entries().stream()
+            .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())
+            .sorted(Entry.BY_REVISION)
+            .toList();
+    Map<String, ChainFolder> folders = backups.isEmpty() ? Map.of() : ChainFolder.survey(catalog);
+    Optional<Span> span = Optional.empty();
+    boolean ended = false;
+    for (Entry backup : backups) {
+      long revision = backup.origin().revision();
+      ended |= times.hasWrongTime(backup);
+      Optional<Span> joined =
+          ended ? Optional.empty() : span.filter(before -> before.lastRevision() >= revision);
+      if (joined.isEmpty() && (!backup.problem().isEmpty() || times.hasWrongTime(backup))) {
+        continue;
+      }
+      Span begun = joined.orElse(Span.of(backup)).through(backup.time(), revision);
+      Span whole = withChanges(begun, catalog, backup, folders.get(backup.id()));
+      ended =
+          whole.to().isAfter(begun.to()) && times.isWrong(whole.to(), backup, whole.lastRevision());
+      span = Optional.of(ended ? begun : whole);
+    }
+    return span;
+  }
+
+  /**
+   * Adds the changes after a backup.
+   *
+   * @param surveyed its chunks; null if there are none
+   */
+  private Span withChanges(Span begun, Catalog catalog, Entry backup, ChainFolder surveyed)
+      throws E2dException {
+    Optional<Entry.LastGood> good = chains.beforeDamage(backup).or(backup::damagedAfter);
+    if (good.isPresent()) {
+      return begun.through(good.get().time(), good.get().revision());
+    }
+    if (surveyed == null) {
+      return begun;
+    }
+    return extended(
+        begun, catalog, surveyed.hasGap() ? ChainFolder.list(catalog, backup.id()) : surveyed);
+  }
+
+  /** Returns the span of one backup and the chunks that are listed after it. */
+  public Span listed(Catalog catalog, Entry base) throws E2dException {
+    return extended(Span.of(base), catalog, ChainFolder.list(catalog, base.id()));
+  }
+
+  private Span extended(Span span, Catalog catalog, ChainFolder folder) throws E2dException {
+    Optional<ChainFolder.Listed> end = folder.end();
+    if (end.isEmpty()) {
+      return span;
+    }
+    return chains
+        .readable(catalog, end.get())
+        .map(chunk -> span.through(chunk.head().last(), chunk.head().to()))
+        .orElse(span.through(span.to(), end.get().place().from() - 1));
+  }
+}

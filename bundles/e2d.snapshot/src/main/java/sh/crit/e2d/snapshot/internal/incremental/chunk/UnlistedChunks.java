@@ -1,0 +1,69 @@
+package sh.crit.e2d.snapshot.internal.incremental.chunk;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
+import sh.crit.e2d.snapshot.internal.incremental.merge.MergePlan;
+import sh.crit.e2d.spi.storage.Store;
+
+/**
+ * Finds chunks that a listing does not show yet. The name of each chunk follows from the one before
+ * it, so the store can be asked for it.
+ */
+public final class UnlistedChunks {
+  private UnlistedChunks() {}
+
+  /**
+   * Returns the chunk that continues the chain of a backup.
+   *
+   * @param last the end of that chain so far; empty at its beginning
+   * @param merged whether to ask for each merged chunk that can begin there too, which takes up to
+   *     twelve more requests
+   */
+  public static Optional<ChainFolder.Listed> next(
+      Catalog catalog, Entry base, Optional<Chunk> last, boolean merged) throws E2dException {
+    long before = last.map(chunk -> chunk.place().last()).orElse(0L);
+    long from = last.map(chunk -> chunk.head().to()).orElse(base.origin().revision()) + 1;
+    long most = merged ? MergePlan.MAX_ORIGINALS : 1;
+    for (long count = 1; count <= most && before % count == 0; count *= 2) {
+      Optional<ChainFolder.Listed> found =
+          find(catalog.store(), new Place(base.id(), before + 1, from, before + count));
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the merged chunk that holds a deleted one, whose neighbours the folder still shows. */
+  public static Optional<ChainFolder.Listed> holder(Store store, ChainFolder folder, Place wanted)
+      throws E2dException {
+    for (long count = 2; count <= MergePlan.MAX_ORIGINALS; count *= 2) {
+      long first = (wanted.number() - 1) / count * count + 1;
+      long last = first + count - 1;
+      Optional<Place> block =
+          folder.all().stream()
+              .map(ChainFolder.Listed::place)
+              .filter(place -> place.number() == first)
+              .findFirst()
+              .map(place -> new Place(wanted.base(), first, place.from(), last))
+              .filter(place -> place.contains(wanted));
+      Optional<ChainFolder.Listed> found =
+          block.isPresent() ? find(store, block.get()) : Optional.empty();
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<ChainFolder.Listed> find(Store store, Place place) throws E2dException {
+    return store
+        .find(new BackupObjectNames(store.newest()).chunk(place))
+        .map(object -> new ChainFolder.Listed(place, object));
+  }
+}

@@ -1,0 +1,226 @@
+package sh.crit.e2d.snapshot.internal.incremental.merge;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.UnusableObjectException;
+import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.spi.storage.Condition;
+import sh.crit.e2d.spi.storage.Store;
+import sh.crit.e2d.spi.storage.StoredObject;
+
+/**
+ * Merges small chunks as they age. It writes a merged chunk, reads it back, and only then deletes
+ * what that contains. All state that matters is in the store, so any node can go on after any step.
+ * One thread at a time.
+ *
+ * <p>If the store refuses to delete, merging goes on and the originals stay.
+ */
+public final class ChunkMerger {
+  /** The time between two rounds. */
+  public static final Duration INTERVAL = Duration.ofMinutes(1);
+
+  /** Younger chunks stay as they are, because standbys and recorders find them by name. */
+  public static final Duration AGE = Duration.ofMinutes(5);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkMerger.class);
+
+  private static final Duration AFTER_REFUSAL = Duration.ofHours(1);
+
+  private final Chains chains;
+  private final ChunkStore chunks;
+  private final InstantSource clock;
+  private final Set<String> finished = new HashSet<>();
+  private Optional<Refusal> refusal = Optional.empty();
+
+  /** The store did not let a chunk be deleted. */
+  private record Refusal(Instant time, String why) {}
+
+  public ChunkMerger(Chains chains, ChunkStore chunks, InstantSource clock) {
+    this.chains = chains;
+    this.chunks = chunks;
+    this.clock = clock;
+  }
+
+  /**
+   * Merges what is due in the chains of a cluster.
+   *
+   * @return whether there is nothing more to do until further changes are stored
+   */
+  public boolean run(Catalog catalog, long clusterId) throws E2dException {
+
+    Listing listing = catalog.listing();
+    Optional<Entry> newest = listing.verifiedOf(clusterId);
+    List<Entry> own =
+        listing.entries().stream()
+            .filter(e -> e.isDescribed() && newest.filter(e::sameTimeline).isPresent())
+            .toList();
+    if (refusal.isPresent() && !isWithin(AFTER_REFUSAL, refusal.get().time())) {
+      refusal = Optional.empty();
+      finished.clear();
+    }
+    finished.retainAll(own.stream().map(Entry::id).collect(Collectors.toSet()));
+    boolean settled = true;
+    for (Entry base : own) {
+      if (base.equals(newest.get())) {
+        settled &= visit(catalog, base, base);
+      } else if (finished.contains(base.id()) || visit(catalog, base, newest.get())) {
+        finished.add(base.id());
+      } else {
+        settled = false;
+      }
+    }
+    return settled && refusal.isEmpty();
+  }
+
+  /** Returns why the originals of merged chunks are not deleted; empty if they are. */
+  public Optional<String> problem() {
+    return refusal.map(Refusal::why);
+  }
+
+  private boolean isWithin(Duration age, Instant time) {
+    return Duration.between(time, clock.instant()).abs().compareTo(age) < 0;
+  }
+
+  private boolean isOlder(Duration age, StoredObject object) {
+    return !object.modified().isAfter(clock.instant().minus(age));
+  }
+
+  /** Returns whether the chain needs no further visit unless it grows. */
+  private boolean visit(Catalog catalog, Entry base, Entry newest) throws E2dException {
+    ChainFolder folder = ChainFolder.list(catalog, base.id());
+    boolean quiet = folder.last().stream().allMatch(last -> isOlder(AGE, last.object()));
+    try {
+      boolean skipped = !base.equals(newest) && isTidy(folder);
+      return (skipped || !merge(catalog, folder, base)) && quiet;
+    } catch (E2dException e) {
+      if (Failures.isDamage(e)) {
+        // A source may have decayed since it was checked. Then the recorder must learn of it.
+        chains.forget(catalog, base);
+      }
+      if (!Failures.isAboutKey(e)) {
+        Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.PRECONDITION_FAILED);
+      }
+      LOG.debug("the changes after backup {} are left to another node", base.id(), e);
+      return Failures.isAboutKey(e);
+    }
+  }
+
+  /** Judges by the listing, so that a new leader need not read the changes of a whole week. */
+  private static boolean isTidy(ChainFolder folder) {
+    long small =
+        folder.all().stream()
+            .filter(chunk ->
+                !chunk.place().isMerged()
+                    && chunk.object().size() < MergedChunks.MAX_BYTES / MergePlan.FAN)
+            .count();
+    return small <= MergePlan.FAN && folder.all().size() == folder.widest().size();
+  }
+
+  /** Returns whether there was anything to do. */
+  private boolean merge(Catalog catalog, ChainFolder folder, Entry base) throws E2dException {
+    Map<String, ChainFolder.Listed> listed =
+        folder.all().stream()
+            .collect(Collectors.toMap(chunk -> chunk.object().name(), chunk -> chunk));
+    List<Chunk> aged = aged(chains.follow(catalog, base, folder), listed);
+    List<List<Chunk>> groups =
+        MergePlan.of(
+            aged, chunk -> Math.max(chunk.bytes(), listed.get(chunk.object()).object().size()));
+    List<Chunk> unfinished =
+        aged.stream()
+            .filter(chunk ->
+                refusal.isEmpty()
+                    && chunk.place().isMerged()
+                    && !folder.within(chunk.place()).isEmpty())
+            .toList();
+    if (groups.isEmpty() && unfinished.isEmpty()) {
+      return false;
+    }
+    for (int i = 0; i < unfinished.size() && refusal.isEmpty(); i++) {
+      replace(catalog, folder, unfinished.get(i));
+    }
+    for (List<Chunk> group : groups) {
+      replace(catalog, folder, write(catalog, group, listed));
+    }
+    return true;
+  }
+
+  /**
+   * Returns the chunks that an old original follows. That one stays, so a missing merged chunk
+   * always leaves a gap, and never looks like the end of the chain.
+   */
+  private List<Chunk> aged(Chain chain, Map<String, ChainFolder.Listed> listed) {
+    for (int i = chain.chunks().size() - 1; i > 0; i--) {
+      ChainFolder.Listed chunk = listed.get(chain.chunks().get(i).object());
+      if (!chunk.place().isMerged() && isOlder(AGE, chunk.object())) {
+        return chain.chunks().subList(0, i);
+      }
+    }
+    return List.of();
+  }
+
+  /** Returns what the new object must turn out to be. One that has its name already is damaged. */
+  private static Chunk write(
+      Catalog catalog, List<Chunk> group, Map<String, ChainFolder.Listed> listed)
+      throws E2dException {
+    Place first = group.get(0).place();
+    long last = group.get(group.size() - 1).place().last();
+    String object =
+        catalog.names().chunk(new Place(first.base(), first.number(), first.from(), last));
+    Condition condition =
+        listed.containsKey(object)
+            ? Condition.unchanged(listed.get(object).object())
+            : Condition.ABSENT;
+    MergedChunks.write(
+        catalog.store(),
+        group.stream().map(chunk -> listed.get(chunk.object())).toList(),
+        object,
+        condition);
+    return Chunk.merged(object, group);
+  }
+
+  /**
+   * Reads a merged chunk back, and deletes what it contains. One that seems damaged is not deleted,
+   * because another node may have found it intact. Readers use its sources, and the next round
+   * writes it again.
+   */
+  private void replace(Catalog catalog, ChainFolder folder, Chunk merged) throws E2dException {
+    Store store = catalog.store();
+    if (!chunks.check(store, merged.object()).equals(merged)) {
+      throw UnusableObjectException.damaged(
+              store.url(merged.object()), "differs from the chunks that it was merged from")
+          .error();
+    }
+    if (refusal.isPresent()) {
+      return;
+    }
+    try {
+      for (ChainFolder.Listed source : folder.within(merged.place())) {
+        store.delete(source.object().name());
+      }
+    } catch (E2dException e) {
+      Failures.rethrowUnless(e, ErrorCode.STORAGE_UNUSABLE);
+      LOG.warn("chunks are merged, but their originals are not deleted: {}", e.getMessage());
+      refusal = Optional.of(new Refusal(clock.instant(), e.getMessage()));
+    }
+  }
+}

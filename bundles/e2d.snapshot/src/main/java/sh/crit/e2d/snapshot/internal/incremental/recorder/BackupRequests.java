@@ -1,0 +1,112 @@
+package sh.crit.e2d.snapshot.internal.incremental.recorder;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.snapshot.internal.rules.BackupCause;
+
+/**
+ * Requests the backups that the recorder needs, with growing pauses if they do not help. One thread
+ * at a time.
+ */
+public final class BackupRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRequests.class);
+
+  /** By then a restored cluster has the marker that names its backup. */
+  static final Duration SETTLED = Duration.ofSeconds(5);
+
+  private final InstantSource clock;
+  private final ChainRecording.RecentTimes times;
+  private final AwaitedBackup waiting;
+  private final Consumer<BackupCause> backupWanted;
+  private final Consumer<String> problem;
+  private Optional<RetryPause> pause = Optional.empty();
+  private Optional<RetryPause> firstWanted = Optional.empty();
+  private OptionalLong firstSeen = OptionalLong.empty();
+  private Instant seen = Instant.EPOCH;
+
+  BackupRequests(
+      InstantSource clock,
+      ChainRecording.RecentTimes times,
+      AwaitedBackup waiting,
+      Consumer<BackupCause> backupWanted,
+      Consumer<String> problem) {
+    this.clock = clock;
+    this.times = times;
+    this.waiting = waiting;
+    this.backupWanted = backupWanted;
+
+    this.problem = problem;
+  }
+
+  /** Requests a backup while the recording goes on. */
+  public void want(BackupCause cause) {
+    backupWanted.accept(cause);
+  }
+
+  /**
+   * After a restore the newest backup belongs to the former cluster, and a store may lose all that
+   * it had. So a first backup is requested, because the next scheduled one may be far away.
+   */
+  void wantFirst(long cluster) {
+    if (!firstSeen.equals(OptionalLong.of(cluster))) {
+      firstSeen = OptionalLong.of(cluster);
+      seen = clock.instant();
+      waiting.discard();
+    }
+    boolean settled = !clock.instant().isBefore(seen.plus(SETTLED));
+    String id = Long.toHexString(cluster);
+    Instant now = clock.instant();
+    if (settled && firstWanted.filter(p -> p.subject().equals(id) && !p.isOver(now)).isEmpty()) {
+      firstWanted = Optional.of(RetryPause.after(firstWanted, id, now));
+      LOG.info("requesting a first backup of this cluster, so that changes can be recorded");
+      times.clear();
+      waiting.start();
+      backupWanted.accept(BackupCause.FIRST_BACKUP);
+    }
+    problem.accept(BackupState.FIRST_BACKUP_AWAITED);
+  }
+
+  /**
+   * Requests a new backup, and tries the chain again after a pause, because the problem may be
+   * temporary.
+   */
+  void giveUp(String base, String why) {
+    // A large backup outlasts the pause, and needs no second one after it.
+    boolean again = pause.filter(former -> former.subject().equals(base)).isPresent();
+    pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
+    LOG.warn(
+        "requesting a new backup, because changes cannot be recorded after the last one: {}", why);
+    times.clear();
+    problem.accept(
+        "waiting for a new backup, and checking again at %s: %s"
+            .formatted(HumanText.time(pause.get().until()), why));
+    try {
+      waiting.start();
+    } finally {
+      backupWanted.accept(again ? BackupCause.CHANGES_STILL_BROKEN : BackupCause.CHANGES_BROKEN);
+    }
+  }
+
+  /** Whether this backup has ended the wait after a chain that was given up. */
+  boolean isAwaited(String newest) {
+    return pause.filter(r -> !r.subject().equals(newest)).isPresent();
+  }
+
+  /** Whether the chain of the newest backup was given up, and is not to be tried again yet. */
+  boolean isPaused(String newest) {
+    pause = pause.filter(r -> r.subject().equals(newest));
+    return pause.filter(r -> !r.isOver(clock.instant())).isPresent();
+  }
+
+  void endPause() {
+    pause = Optional.empty();
+  }
+}

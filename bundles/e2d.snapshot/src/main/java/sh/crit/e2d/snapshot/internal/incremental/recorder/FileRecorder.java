@@ -1,0 +1,103 @@
+package sh.crit.e2d.snapshot.internal.incremental.recorder;
+
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
+import sh.crit.e2d.internal.etcd.restore.MemberRemains;
+import sh.crit.e2d.internal.etcd.restore.SpooledChanges;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+
+/**
+ * Continues a chain from a member's database file, which has the changes that a watch would send.
+ */
+public record FileRecorder(Recorder.Sources sources, MemberRemains member) {
+
+  /**
+   * Whether the member has other changes at the end of a chain. After a compaction it cannot tell.
+   */
+  public boolean contradicts(Catalog catalog, Chain chain) throws E2dException {
+    Optional<Revision> stored = sources.chunks().last(catalog.store(), chain);
+    return stored.isPresent()
+        && !stored.get().changes().equals(read(chain.reach()).changes())
+        && compacted() < chain.reach();
+  }
+
+  /**
+   * Stores the changes that the chain of a backup lacks, and reads them back.
+   *
+   * @return false if that chain cannot be continued
+   * @throws E2dException PRECONDITION_FAILED if another node has continued it meanwhile
+   */
+  public boolean append(Catalog catalog, Entry base) throws E2dException {
+    if (sources.chunks().hasOtherFormThan(base)) {
+      return false;
+    }
+    Chain chain = sources.chains().follow(catalog, base);
+    if (chain.broken().isPresent()) {
+      return false;
+    }
+    MemberRemains.Applied end = member.applied();
+    Optional<OwnMember.Position> position =
+        Optional.of(new OwnMember.Position(end.term(), end.index(), end.revision()));
+    ChainRecording recording = new ChainRecording(chain, Optional.empty(), position);
+    ChainRecording.RecentTimes times = new ChainRecording.RecentTimes();
+    while (recording.reach() < end.revision()) {
+      Revision next = read(recording.from());
+      if (next.changes().isEmpty()) {
+        return false;
+      }
+      recording.take(next, times);
+      noteLeases(next, recording);
+      if (recording.isFull() || next.number() == end.revision()) {
+        // This comes after the reading, because a running etcd may compact during it.
+        if (compacted() > recording.stored()) {
+          return false;
+        }
+        recording.flushVerified(catalog, sources, position);
+      }
+    }
+    return true;
+  }
+
+  private long compacted() throws E2dException {
+    return member.records().extent().compacted();
+  }
+
+  private Revision read(long revision) throws E2dException {
+    try (SpooledChanges.Builder changes =
+        SpooledChanges.Builder.forRepair(sources.chunks().spool())) {
+      member
+          .records()
+          .oldestFirst(
+              revision,
+              revision,
+              (record, value) -> {
+                changes.add(
+                    record.deletion()
+                        ? new Delete(record.key())
+                        : new Put(
+                            record.key(),
+                            value.read(),
+                            record.lease(),
+                            record.created(),
+                            record.version()));
+                return true;
+              });
+      return new Revision(revision, member.applied().written(), changes.build());
+    }
+  }
+
+  private void noteLeases(Revision revision, ChainRecording recording) throws E2dException {
+    for (Change change : revision.changes()) {
+      if (change instanceof Put put && put.lease() != 0 && !recording.knows(put.lease())) {
+        recording.lease(put.lease(), member.grantedTtl(put.lease()));
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package sh.crit.e2d.snapshot.internal.incremental.recorder;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import sh.crit.e2d.common.concurrent.Backoff;
+
+/**
+ * The pause before a chain that could not be continued is tried again, or a first backup is
+ * requested again.
+ *
+ * @param subject the backup that the chain follows, or the cluster that has none
+ */
+record RetryPause(String subject, Instant until, int failures) {
+  private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));
+
+  /** Counts only the failures with the same chain. */
+  static RetryPause after(Optional<RetryPause> former, String subject, Instant now) {
+    int failures =
+        1
+            + former
+                .filter(pause -> pause.subject().equals(subject))
+                .map(RetryPause::failures)
+                .orElse(0);
+    return new RetryPause(subject, now.plus(PAUSES.after(failures)), failures);
+  }
+
+  Duration length() {
+    return PAUSES.after(failures);
+  }
+
+  /** Also true when the clock was set back. */
+  boolean isOver(Instant now) {
+    return !now.isBefore(until) || now.isBefore(until.minus(length()));
+  }
+}

@@ -1,0 +1,49 @@
+package sh.crit.e2d.snapshot.internal.incremental.replay;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.member.OwnMember;
+
+/**
+ * A state that can be restored.
+ *
+ * @param chain the backup and the changes that follow it
+ * @param revision up to which the changes are replayed
+ * @param exact whether the result must have exactly that revision; for a time, the backup may
+ *     already have a later one
+ */
+public record Point(Chain chain, long revision, boolean exact) {
+  public static Point of(Entry backup) {
+    Chain alone = new Chain(backup, List.of(), Optional.empty());
+    return new Point(alone, backup.origin().revision(), false);
+  }
+
+  /** Returns its permanent ID: that of the backup if nothing is replayed. */
+  public String id() {
+    String base = chain.base().id();
+    return replays() ? new PointId(base, OptionalLong.of(revision)).toString() : base;
+  }
+
+  public Point withBaseAt(String object) {
+    Chain copied = new Chain(chain.base().at(object), chain.chunks(), chain.broken());
+    return new Point(copied, revision, exact);
+  }
+
+  /** Returns the same state, for which a backup that is beyond its revision will do. */
+  public Point orLater() {
+    return revision > chain.base().origin().revision() ? new Point(chain, revision, false) : this;
+  }
+
+  /** Returns a position in the raft log that this state includes; 0 if unknown. */
+  public OwnMember.Position position() {
+    return chain.position(revision);
+  }
+
+  public boolean replays() {
+    return exact || revision > chain.base().origin().revision();
+  }
+}

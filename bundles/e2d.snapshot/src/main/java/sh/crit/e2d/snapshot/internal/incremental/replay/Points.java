@@ -1,0 +1,267 @@
+package sh.crit.e2d.snapshot.internal.incremental.replay;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
+import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
+import sh.crit.e2d.snapshot.internal.catalog.WrongTimes;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
+import sh.crit.e2d.snapshot.internal.incremental.chain.ChainFolder;
+import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
+import sh.crit.e2d.snapshot.internal.incremental.chain.RelatedChains;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Chunk;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkCopies;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
+import sh.crit.e2d.snapshot.internal.incremental.chunk.Spans;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/** Finds states in backups and in the changes after them. Safe for several threads. */
+public final class Points {
+  private static final Logger LOG = LoggerFactory.getLogger(Points.class);
+  private static final String OPERATION = "snapshot.point";
+
+  private final Chains chains;
+  private final RelatedChains related;
+  private final ChunkStore chunks;
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+  public Points(Chains chains, ChunkStore chunks) {
+    this.chains = chains;
+    this.related = new RelatedChains(chains);
+    this.chunks = chunks;
+  }
+
+  /** Returns the copies of the chunks that were read to find a state for a restore. */
+  public ChunkCopies copies() {
+    return chains.copies();
+  }
+
+  /** Makes the next search read all chunks again, because one that was read before is gone. */
+  public void forget() {
+    chains.forget();
+  }
+
+  /** Returns the search for states by their time. */
+  public TimedPoints byTime(Catalog catalog, Listing listing, Instant now) {
+    return new TimedPoints(this, chunks, catalog, new WrongTimes(listing, now));
+  }
+
+  /**
+   * Finds a state.
+   *
+   * @param id ID or ID@REVISION; empty for the newest
+   * @throws E2dException NOT_FOUND
+   */
+  public Point find(Catalog catalog, Listing listing, String id) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    Entry base = catalog.find(listing, wanted.id());
+    return id.isEmpty() ? furthest(catalog, listing, base) : at(catalog, listing, base, wanted);
+  }
+
+  /**
+   * The last state after a backup: the backup itself when no changes follow it.
+   *
+   * @throws E2dException FAILED where only a newer version reads the latest changes, which must not
+   *     be left out
+   */
+  public Point furthest(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    if (base.isForeign()) {
+      return Point.of(base);
+    }
+    Chain chain = after(catalog, listing, base);
+    if (chain.newerVersion().isPresent()) {
+      throw chain.newerVersion().get();
+    }
+    return new Point(chain, chain.reach(), false);
+  }
+
+  /**
+   * Returns all changes that follow a backup, including those that were recorded after later
+   * backups: the leader's node continues the chain of the backup that it knows.
+   */
+  public Chain after(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    return joined(catalog, listing, chains.follow(catalog, base), chain -> false, true);
+  }
+
+  /** Reads the chain until it is long enough, and asks by name only if the listing falls short. */
+  Chain after(Catalog catalog, Listing listing, Entry base, Predicate<Chain> enough)
+      throws E2dException {
+    Chain own = chains.follow(catalog, base);
+    Chain listed = joined(catalog, listing, own, enough, false);
+    return enough.test(listed) ? listed : joined(catalog, listing, own, enough, true);
+  }
+
+  /**
+   * Continues the chain of a backup with those of others.
+   *
+   * @param enough whether the chain is long enough, so that the rest need not be read
+   * @param asksByName whether the chains of other backups may be longer than they are listed
+   */
+  private Chain joined(
+      Catalog catalog, Listing listing, Chain own, Predicate<Chain> enough, boolean asksByName)
+      throws E2dException {
+    Chain chain = logBreak(own);
+    if (enough.test(chain)) {
+      return chain;
+    }
+    Map<Entry, ChainFolder.Listed> others =
+        related.recordedSince(catalog, listing, chain.base(), asksByName);
+    while (!enough.test(chain)) {
+      long reach = chain.reach();
+      Optional<Entry> next =
+          others.keySet().stream()
+              .filter(other -> other.origin().revision() <= reach)
+              .max(Comparator.comparingLong(other -> other.origin().revision()));
+      if (next.isEmpty()) {
+        return chain;
+      }
+      chain = continued(catalog, chain, next.get(), others.remove(next.get()));
+    }
+    return chain;
+  }
+
+  /**
+   * Adds the later changes after another backup. Its last chunk tells whether they are worth
+   * reading.
+   */
+  private Chain continued(Catalog catalog, Chain chain, Entry other, ChainFolder.Listed last)
+      throws E2dException {
+    Optional<Chunk> end = chains.readable(catalog, last);
+    boolean beyond =
+        end.map(chunk -> chunk.head().to()).orElse(last.place().from()) > chain.reach();
+    if (end.isPresent() && !beyond) {
+      return chain;
+    }
+    Chain further = logBreak(chains.follow(catalog, other));
+    if (further.broken().filter(Chains::isBreak).isPresent() && further.reach() <= chain.reach()) {
+      further = logBreak(chains.beyond(catalog, other, chain.reach()).orElse(further));
+    }
+    // If damage hides the later changes, the result must say so.
+    return further.reach() > chain.reach() || (beyond && chain.broken().isEmpty())
+        ? chain.then(further)
+        : chain;
+  }
+
+  /**
+   * Returns the other backups whose chains may lead further than that of this one. It reads only
+   * last chunks.
+   */
+  public Set<String> continuing(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    long reach = new Spans(chains).listed(catalog, base).lastRevision();
+    Set<String> ids = new HashSet<>();
+    for (ChainFolder.Listed last : related.recordedSince(catalog, listing, base, true).values()) {
+      if (last.place().from() > reach
+          || chains.readable(catalog, last).filter(chunk -> chunk.head().to() <= reach).isEmpty()) {
+        ids.add(last.place().base());
+      }
+    }
+    return ids;
+  }
+
+  /**
+   * Returns the last stored revision of a backup's timeline. Unreadable changes do not count, so
+   * that they do not block a restore.
+   */
+  public long reach(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    return readable(catalog, listing, base, true)
+        .map(Chain::reach)
+        .orElse(base.origin().revision());
+  }
+
+  /** Returns the ID of the last state after a backup, as commands take it. */
+  public String lastState(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    long reach = reach(catalog, listing, base);
+    return reach > base.origin().revision() ? base.id() + "@" + reach : base.id();
+  }
+
+  /** Returns the backups whose deletion would lose changes after that one. */
+  public Set<String> needed(Catalog catalog, Listing listing, Entry base) throws E2dException {
+    Optional<Chain> chain = readable(catalog, listing, base, false);
+    // Where changes that cannot be read go on, no backup is known not to be needed.
+    return chain.flatMap(Chain::newerVersion).isPresent()
+        ? listing.entries().stream().map(Entry::id).collect(Collectors.toSet())
+        : chain.map(Chain::bases).orElse(Set.of());
+  }
+
+  /**
+   * Returns the changes after a backup; empty if they were encrypted with a key that was replaced.
+   *
+   * @param now whether to omit changes that cannot be read at the moment too, or that the store
+   *     does not list yet
+   */
+  public Optional<Chain> readable(Catalog catalog, Listing listing, Entry base, boolean now)
+      throws E2dException {
+    try {
+      Chain own = now ? chains.listed(catalog, base) : chains.follow(catalog, base);
+      return Optional.of(joined(catalog, listing, own, chain -> false, !now));
+    } catch (E2dException e) {
+      if (!Failures.isAboutKey(e) && !(now && e.code() == ErrorCode.STORAGE_UNUSABLE)) {
+        throw e;
+      }
+      LOG.warn("the changes after backup {} cannot be read: {}", base.id(), e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Logs once why a chain has become shorter. */
+  private Chain logBreak(Chain chain) {
+    String why = chain.broken().map(E2dException::getMessage).orElse("");
+    if (!why.isEmpty() && logged.add(why)) {
+      LOG.warn("{}", why);
+    }
+    return chain;
+  }
+
+  /**
+   * Returns the state with an ID.
+   *
+   * @param base the backup that it names
+   * @throws E2dException NOT_FOUND when the chain ends before, or the reason why it is broken
+   */
+  public Point at(Catalog catalog, Listing listing, Entry base, PointId id) throws E2dException {
+    if (id.revision().isEmpty()) {
+      return Point.of(base);
+    }
+    if (base.isForeign()) {
+      throw catalog.missing(id.toString());
+    }
+    long revision = id.revision().getAsLong();
+    if (revision < base.origin().revision()) {
+      throw missing(
+          base.id() + "@" + revision,
+          "backup %s begins at revision %s, after %s; an earlier backup may reach it"
+              .formatted(base.id(), base.origin().revision(), revision));
+    }
+    Chain chain = after(catalog, listing, base, c -> c.reach() >= revision);
+    if (revision > chain.reach()) {
+      chain.requireWhole();
+      throw missing(
+          base.id() + "@" + revision,
+          "the changes after backup %s end at revision %s; specify that revision or an earlier one"
+              .formatted(base.id(), chain.reach()));
+    }
+    return new Point(chain, revision, true);
+  }
+
+  /** The error for an ID or a time that cannot be asked for. */
+  public static E2dException badUsage(String argument, String message) {
+    return new E2dException(ErrorCode.BAD_USAGE, "snapshot.find", argument, message);
+  }
+
+  static E2dException missing(String subject, String what) {
+    return new E2dException(ErrorCode.NOT_FOUND, OPERATION, subject, what);
+  }
+}

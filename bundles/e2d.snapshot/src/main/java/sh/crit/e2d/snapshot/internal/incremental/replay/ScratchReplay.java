@@ -1,0 +1,58 @@
+package sh.crit.e2d.snapshot.internal.incremental.replay;
+
+import java.time.Duration;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.client.EtcdChanges;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+
+/**
+ * Replays changes in a scratch etcd, for a database that cannot be written directly. That takes
+ * about a millisecond for each revision, and leases can run out meanwhile.
+ *
+ * <p>That is the case if the database has an unknown format, or a value of more than 11 MiB. If the
+ * changes have used more than 1,000 leases, those without keys are left out, unless they are known
+ * to be alive.
+ */
+public record ScratchReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
+  private static final Duration DEADLINE = EtcdRestore.Scratch.NO_DEADLINE;
+
+  /**
+   * Replays changes as {@link Replayer#replay} does, and then does the work while leases are kept
+   * alive.
+   *
+   * @throws E2dException also REFUSED_FOR_NOW if a lease has run out meanwhile
+   */
+  public <T> T replay(Replayer.Job job, String endpoint, Failures.Attempt<T> work)
+      throws E2dException {
+    try (EtcdChanges.Replay replay = changes.replay(endpoint, DEADLINE)) {
+      try {
+        long reached = replayer.replay(job, replay, revision(endpoint));
+        T result = work.run();
+        // If a lease expired during the copy, the copy would contain more than was asked for.
+        Replayer.require(job.point(), reached, revision(endpoint));
+        return result;
+      } catch (E2dException e) {
+        Failures.rethrowUnless(e, ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND);
+        throw replay.hasLostLease() ? stalled(job.point(), e) : e;
+      }
+    }
+  }
+
+  private long revision(String endpoint) throws E2dException {
+    return cluster.status(endpoint, DEADLINE).revision();
+  }
+
+  private static E2dException stalled(Point point, E2dException symptom) {
+    return new E2dException(
+        ErrorCode.REFUSED_FOR_NOW,
+        "snapshot.replay",
+        point.id(),
+        ("a lease expired while the changes after backup %s were replayed, because"
+                + " etcd or this machine stalled; the changes are not damaged, so try again")
+            .formatted(point.chain().base().id()),
+        symptom);
+  }
+}
