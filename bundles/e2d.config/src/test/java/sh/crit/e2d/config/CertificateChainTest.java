@@ -51,16 +51,16 @@ class CertificateChainTest {
 
   @Test
   void acceptsAChainInAnyOrder() throws Exception {
-    X509Certificate authority = certificate("between", between, "ca", root);
+    X509Certificate ca = certificate("between", between, "ca", root);
 
-    assertEquals(List.of(), check("", server, authority));
-    assertEquals(List.of(), check("", authority, server));
+    assertEquals(List.of(), check("", server, ca));
+    assertEquals(List.of(), check("", ca, server));
   }
 
-  /** etcd's members are servers and clients, and Go applies an authority's usages to all below. */
+  /** etcd's members are servers and clients, and Go applies a CA's usages to all below. */
   @Test
-  void refusesAnAuthorityThatMayOnlySignForServers() throws Exception {
-    X509Certificate authority =
+  void refusesACaThatMayOnlySignForServers() throws Exception {
+    X509Certificate ca =
         certificate(
             "between",
             between,
@@ -73,26 +73,26 @@ class CertificateChainTest {
         List.of(
             "is signed by CN=between, which may not sign for use as client; reissue that CA"
                 + " certificate without extended key usages, or with serverAuth and clientAuth"),
-        check("", server, authority));
+        check("", server, ca));
   }
 
   @Test
-  void refusesAnExpiredAuthorityInBetween() throws Exception {
-    X509Certificate authority =
+  void refusesAnExpiredCaInBetween() throws Exception {
+    X509Certificate ca =
         certificate("between", between, "ca", root, NOW.minus(Duration.ofDays(90)));
 
     assertEquals(
         List.of("is signed by CN=between, which expired on 2030-05-16; renew that CA certificate"),
-        check("", server, authority));
+        check("", server, ca));
   }
 
   @Test
   void namesTheHostThatACertificateLacks() throws Exception {
-    X509Certificate authority = certificate("between", between, "ca", root);
+    X509Certificate ca = certificate("between", between, "ca", root);
 
     assertEquals(
         List.of(
             "is for 10.9.8.7, but others connect to 10.0.0.5; issue it for that too, or set host"),
-        check("host: 10.0.0.5\n", server, authority));
+        check("host: 10.0.0.5\n", server, ca));
   }
 }

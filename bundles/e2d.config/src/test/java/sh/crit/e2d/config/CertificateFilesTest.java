@@ -33,13 +33,13 @@ class CertificateFilesTest {
 
   @TempDir Path directory;
   private Problems problems = new Problems();
-  private KeyPair authority;
+  private KeyPair caKeys;
   private Path caCert;
 
   @BeforeEach
   void setUp() throws Exception {
-    authority = keys("EC", 256);
-    caCert = write("ca.crt", certificate("ca", authority, "ca", authority));
+    caKeys = keys("EC", 256);
+    caCert = write("ca.crt", certificate("ca", caKeys, "ca", caKeys));
   }
 
   private Path write(String name, Object... parts) throws IOException {
@@ -82,7 +82,7 @@ class CertificateFilesTest {
   void everyTypeAndForm(String type, int size, boolean pkcs8) throws Exception {
     KeyPair right = keys(type, size);
     KeyPair wrong = keys(type, size);
-    Path cert = write("s.crt", certificate("s", right, "ca", authority));
+    Path cert = write("s.crt", certificate("s", right, "ca", caKeys));
     assertEquals(List.of(), check(server(cert, key("s.key", right, pkcs8))));
     Path other = key("other.key", wrong, pkcs8);
     assertEquals(
@@ -109,7 +109,7 @@ class CertificateFilesTest {
   })
   void aKeyOfAnotherType(String type, int size, String other, int otherSize, boolean pkcs8)
       throws Exception {
-    Path cert = write("p.crt", certificate("p", keys(type, size), "ca", authority));
+    Path cert = write("p.crt", certificate("p", keys(type, size), "ca", caKeys));
     Path key = key("p.key", keys(other, otherSize), pkcs8);
     assertEquals(
         List.of(
@@ -124,13 +124,13 @@ class CertificateFilesTest {
 
   @Test
   void checksTheAuthoritysKey() throws Exception {
-    Path right = key("ca.key", authority, false);
+    Path right = key("ca.key", caKeys, false);
     assertEquals(List.of(), check("caCert: %s\ncaKey: %s\n".formatted(caCert, right)));
     KeyPair next = keys("RSA", 2048);
     Path both =
         write(
             "both.crt",
-            certificate("ca", authority, "ca", authority),
+            certificate("ca", caKeys, "ca", caKeys),
             certificate("next", next, "next", next));
     Path nextKey = key("next.key", next, true);
     assertEquals(List.of(), check("caCert: %s\ncaKey: %s\n".formatted(both, nextKey)));
@@ -166,11 +166,11 @@ class CertificateFilesTest {
   }
 
   @Test
-  void refusesACertificateOfAnotherAuthority() throws Exception {
+  void refusesACertificateOfAnotherCa() throws Exception {
     KeyPair impostor = keys("EC", 256);
     KeyPair leaf = keys("EC", 256);
     Path key = key("s.key", leaf, true);
-    // Both authorities have the same name, so only the signature differs.
+    // Both CAs have the same name, so only the signature differs.
     Path cert = write("s.crt", certificate("s", leaf, "ca", impostor));
     assertEquals(
         List.of(
@@ -186,7 +186,7 @@ class CertificateFilesTest {
   }
 
   @Test
-  void acceptsAnIntermediateAuthority() throws Exception {
+  void acceptsAnIntermediateCa() throws Exception {
     KeyPair between = keys("RSA", 2048);
     KeyPair leaf = keys("EC", 256);
     Path key = key("s.key", leaf, true);
@@ -194,7 +194,7 @@ class CertificateFilesTest {
         write(
             "chain.crt",
             certificate("s", leaf, "between", between),
-            certificate("between", between, "ca", authority));
+            certificate("between", between, "ca", caKeys));
     assertEquals(List.of(), check(server(chain, key)));
     Path alone = write("alone.crt", certificate("s", leaf, "between", between));
     assertEquals(1, check(server(alone, key)).size());
@@ -205,13 +205,12 @@ class CertificateFilesTest {
     KeyPair leaf = keys("EC", 256);
     Path key = key("s.key", leaf, true);
     Instant from = Instant.parse("2029-01-01T00:00:00Z");
-    Path cert = write("s.crt", certificate("s", leaf, "ca", authority, from));
+    Path cert = write("s.crt", certificate("s", leaf, "ca", caKeys, from));
     String expected = IN + "2: serverCert: " + cert + " expired on 2029-03-02; renew it";
     check(server(cert, key), true);
     assertEquals(List.of(expected), Loading.lines(problems.warnings()));
     assertEquals(List.of(expected), check(server(cert, key)));
-    Path early =
-        write("e.crt", certificate("s", leaf, "ca", authority, NOW.plus(Duration.ofDays(1))));
+    Path early = write("e.crt", certificate("s", leaf, "ca", caKeys, NOW.plus(Duration.ofDays(1))));
     Problems before = new Problems();
     new CertificateCheck(Loading.loaded(server(early, key), Map.of()), NOW, false, before).check();
     assertEquals(List.of(), before.errors());
@@ -239,7 +238,7 @@ class CertificateFilesTest {
 
   private Path used(KeyPair leaf, KeyPurposeId... uses) throws Exception {
     Instant from = NOW.minus(Duration.ofDays(1));
-    return write("s.crt", certificate("s", leaf, "ca", authority, from, uses));
+    return write("s.crt", certificate("s", leaf, "ca", caKeys, from, uses));
   }
 
   private void assertLacking(String usage, Path cert, Path key) {
@@ -271,7 +270,7 @@ class CertificateFilesTest {
 
   @Test
   void warnsAboutAKeyThatEveryUserCanRead() throws Exception {
-    Path key = key("ca.key", authority, true);
+    Path key = key("ca.key", caKeys, true);
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     assertEquals(
         List.of(
@@ -282,7 +281,7 @@ class CertificateFilesTest {
   /** All but the first of these are renewed before etcd starts. */
   @Test
   void acceptsPairsThatTheNodeIssues() throws Exception {
-    Path caKey = key("ca.key", authority, true);
+    Path caKey = key("ca.key", caKeys, true);
     String ca = "caCert: %s%ncaKey: %s%n".formatted(caCert, caKey);
     Path cert = directory.resolve("s.crt");
     Path key = directory.resolve("s.key");
@@ -302,16 +301,16 @@ class CertificateFilesTest {
     assertEquals(List.of(), check(yaml));
     assertEquals(List.of(), check(ca));
     Instant past = NOW.minus(Duration.ofDays(90));
-    write("s.crt", certificate("O=e2d,CN=e2d-server", keys, "ca", authority, past));
+    write("s.crt", certificate("O=e2d,CN=e2d-server", keys, "ca", caKeys, past));
     assertEquals(List.of(), check(yaml));
     key("s.key", keys, true);
     // One pair may serve both sides.
     assertEquals(List.of(), check(yaml + "peerCert: %s%npeerKey: %s%n".formatted(cert, key)));
     // Issued by e2d, but for clients, so the node does not renew it.
-    Path client = write("s.crt", certificate("O=e2d,CN=e2d-client", keys, "ca", authority, past));
+    Path client = write("s.crt", certificate("O=e2d,CN=e2d-client", keys, "ca", caKeys, past));
     assertEquals(
         List.of(IN + "3: serverCert: " + client + " expired on 2030-05-16; renew it"), check(yaml));
-    write("s.crt", certificate("s", keys, "ca", authority, past));
+    write("s.crt", certificate("s", keys, "ca", caKeys, past));
     assertEquals(
         List.of(IN + "3: serverCert: " + cert + " expired on 2030-05-16; renew it"), check(yaml));
   }

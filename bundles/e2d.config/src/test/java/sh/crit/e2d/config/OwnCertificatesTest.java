@@ -20,7 +20,7 @@ class OwnCertificatesTest {
   @TempDir Path dataDir;
 
   @Test
-  void authorityWithItsKeyIsEnough() {
+  void caWithItsKeyIsEnough() {
     Configuration read = Loading.valid(yaml(""));
     Path pki = dataDir.resolve("e2d").resolve("pki");
     assertEquals(Optional.of(pki.resolve("server.crt")), read.certificates().serverCert());

@@ -111,7 +111,7 @@ class RelocationTest {
   }
 
   @Test
-  void exportsTheAuthorityAndNoIssuedCertificates() throws Exception {
+  void exportsTheCaAndNoIssuedCertificates() throws Exception {
     EffectiveConfiguration.Export export =
         export("tls: {caCert: own-ca.crt, caKey: own-ca.key}", Map.of());
 
@@ -178,7 +178,7 @@ class RelocationTest {
   }
 
   @Test
-  void ownCertificatesAreIssuedAnewWhereTheKeyOfTheAuthorityIsThere() throws Exception {
+  void ownCertificatesAreIssuedAnewWhereTheKeyOfTheCaIsThere() throws Exception {
     String pairs =
         "caCert: own-ca.crt, serverCert: own-server.crt, serverKey: own-server.key, peerCert: own-peer.crt, peerKey: own-peer.key";
 

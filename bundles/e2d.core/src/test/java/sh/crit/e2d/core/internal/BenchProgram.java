@@ -74,7 +74,7 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   }
 
   @Override
-  public boolean trusts(X509Certificate authority) {
+  public boolean trusts(X509Certificate ca) {
     return true;
   }
 

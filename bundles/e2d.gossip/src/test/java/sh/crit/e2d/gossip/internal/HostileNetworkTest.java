@@ -50,11 +50,11 @@ class HostileNetworkTest {
   @TempDir Path dir;
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private TestAuthority authority;
+  private TestCa ca;
 
   @BeforeEach
-  void makeAuthority() throws Exception {
-    authority = new TestAuthority(dir.resolve("ca.key"));
+  void makeCa() throws Exception {
+    ca = new TestCa(dir.resolve("ca.key"));
   }
 
   @AfterEach
@@ -68,11 +68,8 @@ class HostileNetworkTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(
-                address,
-                address,
-                secured ? Optional.of(authority.keyFile()) : Optional.empty(),
-                false),
-            secured ? authority.ofHolder() : GossipCredentials.NONE,
+                address, address, secured ? Optional.of(ca.keyFile()) : Optional.empty(), false),
+            secured ? ca.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     open.add(node);
     node.publish(node(name, address));

@@ -27,14 +27,14 @@ class MixedGossipTest {
   @TempDir Path dir;
 
   private final List<GossipNode> nodes = new ArrayList<>();
-  private TestAuthority authority;
+  private TestCa ca;
   private HostPort first;
   private HostPort second;
   private HostPort third;
 
   @BeforeEach
   void setUp() throws Exception {
-    authority = new TestAuthority(dir.resolve("ca.key"));
+    ca = new TestCa(dir.resolve("ca.key"));
     first = free("127.0.0.1");
     second = free("127.0.0.2");
     third = free("127.0.0.3");
@@ -58,9 +58,9 @@ class MixedGossipTest {
             new GossipSettings(
                 address,
                 address,
-                key ? Optional.of(authority.keyFile()) : Optional.empty(),
+                key ? Optional.of(ca.keyFile()) : Optional.empty(),
                 kind == Kind.MIXED),
-            key ? authority.ofHolder() : GossipCredentials.NONE,
+            key ? ca.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
     node.publish(node(name, address));

@@ -26,16 +26,16 @@ class RefusedPeersTest {
   @TempDir Path dir;
 
   private final List<GossipNode> nodes = new ArrayList<>();
-  private Optional<TestAuthority> ours;
-  private Optional<TestAuthority> other;
+  private Optional<TestCa> ours;
+  private Optional<TestCa> other;
   private HostPort first;
   private HostPort second;
   private HostPort stranger;
 
   @BeforeEach
   void setUp() throws Exception {
-    ours = Optional.of(new TestAuthority(dir.resolve("ca.key")));
-    other = Optional.of(new TestAuthority(dir.resolve("other.key")));
+    ours = Optional.of(new TestCa(dir.resolve("ca.key")));
+    other = Optional.of(new TestCa(dir.resolve("other.key")));
     first = free("127.0.0.1");
     second = free("127.0.0.2");
     stranger = free("127.0.0.3");
@@ -46,11 +46,11 @@ class RefusedPeersTest {
     nodes.forEach(GossipNode::close);
   }
 
-  private GossipNode launch(String name, HostPort address, Optional<TestAuthority> authority) {
+  private GossipNode launch(String name, HostPort address, Optional<TestCa> ca) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, authority.map(TestAuthority::keyFile), false),
-            authority.map(TestAuthority::ofHolder).orElse(GossipCredentials.NONE),
+            new GossipSettings(address, address, ca.map(TestCa::keyFile), false),
+            ca.map(TestCa::ofHolder).orElse(GossipCredentials.NONE),
             System::nanoTime);
     nodes.add(node);
     node.publish(node(name, address));
@@ -58,9 +58,9 @@ class RefusedPeersTest {
     return node;
   }
 
-  private GossipNode cluster(Optional<TestAuthority> authority) {
-    GossipNode a = launch("a", first, authority);
-    launch("b", second, authority);
+  private GossipNode cluster(Optional<TestCa> ca) {
+    GossipNode a = launch("a", first, ca);
+    launch("b", second, ca);
     await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
     assertEquals("", a.state().problem());
     return a;

@@ -42,7 +42,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 class SecuredGossipContractTest extends GossipContractTest {
   @TempDir Path dir;
 
-  private TestAuthority authority;
+  private TestCa ca;
 
   enum Intruder {
     PLAIN,
@@ -51,13 +51,13 @@ class SecuredGossipContractTest extends GossipContractTest {
   }
 
   @BeforeEach
-  void makeAuthority() throws Exception {
-    authority = new TestAuthority(dir.resolve("ca.key"));
+  void makeCa() throws Exception {
+    ca = new TestCa(dir.resolve("ca.key"));
   }
 
   @Override
   protected Running start(HostPort address) {
-    return start(address, authority.ofHolder());
+    return start(address, ca.ofHolder());
   }
 
   private Running start(HostPort address, GossipCredentials credentials) {
@@ -68,7 +68,7 @@ class SecuredGossipContractTest extends GossipContractTest {
                 address,
                 credentials.equals(GossipCredentials.NONE)
                     ? Optional.empty()
-                    : Optional.of(authority.keyFile()),
+                    : Optional.of(ca.keyFile()),
                 false),
             credentials,
             System::nanoTime);
@@ -109,8 +109,8 @@ class SecuredGossipContractTest extends GossipContractTest {
   private GossipCredentials credentialsOf(Intruder kind) throws Exception {
     return switch (kind) {
       case PLAIN -> GossipCredentials.NONE;
-      case OTHER_KEY -> new TestAuthority(dir.resolve("other.key")).ofHolder();
-      case LEAF -> authority.ofLeaf();
+      case OTHER_KEY -> new TestCa(dir.resolve("other.key")).ofHolder();
+      case LEAF -> ca.ofLeaf();
     };
   }
 
@@ -212,18 +212,18 @@ class SecuredGossipContractTest extends GossipContractTest {
 
   @Test
   void withoutItsKeyItDoesNotJoinAndReportsTheReason() throws Exception {
-    String key = Files.readString(authority.keyFile());
-    Files.delete(authority.keyFile());
+    String key = Files.readString(ca.keyFile());
+    Files.delete(ca.keyFile());
     Set<Integer> before = Sockets.listening();
 
     Gossip gossip = launch(free("127.0.0.1")).gossip();
     await()
         .atMost(PATIENCE)
-        .until(() -> gossip.state().problem().contains(authority.keyFile() + " does not exist"));
+        .until(() -> gossip.state().problem().contains(ca.keyFile() + " does not exist"));
     assertFalse(gossip.state().joined());
     assertEquals(before, Sockets.listening(), "nothing listens without TLS");
 
-    Files.writeString(authority.keyFile(), key);
+    Files.writeString(ca.keyFile(), key);
     await().atMost(PATIENCE).until(() -> gossip.state().joined());
     assertEquals("", gossip.state().problem());
   }

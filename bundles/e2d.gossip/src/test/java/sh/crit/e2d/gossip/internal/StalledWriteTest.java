@@ -92,7 +92,7 @@ class StalledWriteTest {
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aStalledWriteClosesOnlyItsConnection(boolean secured) throws Exception {
     Optional<SSLContext> tls =
-        secured ? new TestAuthority(dir.resolve("ca.key")).ofHolder().load() : Optional.empty();
+        secured ? new TestCa(dir.resolve("ca.key")).ofHolder().load() : Optional.empty();
     LinkFactory links = listening(tls);
     Connection idle = connect(links, tls);
     idle.link().getOutputStream().write(1);

@@ -45,8 +45,8 @@ class WithdrawnKeyTest {
 
   @Test
   void disconnectsAPeerThatOnlyHasTheOldKey() throws Exception {
-    Path former = new TestAuthority(dir.resolve("former.key")).keyFile();
-    String next = Files.readString(new TestAuthority(dir.resolve("next.key")).keyFile());
+    Path former = new TestCa(dir.resolve("former.key")).keyFile();
+    String next = Files.readString(new TestCa(dir.resolve("next.key")).keyFile());
     Path first = Files.writeString(dir.resolve("1.key"), Files.readString(former) + next);
     Path second = Files.copy(first, dir.resolve("2.key"));
     List<HostPort> all = List.of(free("127.0.0.1"), free("127.0.0.2"), free("127.0.0.3"));

@@ -19,8 +19,8 @@ public interface CertificateFiles {
   /**
    * Creates the missing ones of {@code ca}, {@code server}, {@code peer} and {@code client}, each a
    * {@code .crt} and a {@code .key} in PEM; only the owner can read keys. Existing files are never
-   * changed; an existing authority signs the new certificates. Nothing is written before all
-   * existing files were read and checked.
+   * changed; an existing CA signs the new certificates. Nothing is written before all existing
+   * files were read and checked.
    */
   Report init(Request request) throws E2dException;
 
@@ -30,8 +30,8 @@ public interface CertificateFiles {
    * @param directory the directory of the files; created if it is missing
    * @param keys the type of new keys
    * @param hosts names and IP addresses of the server and the peer; not empty
-   * @param caLife how long a new authority is valid
-   * @param life how long new certificates are valid, but never longer than their authority
+   * @param caLife how long a new CA is valid
+   * @param life how long new certificates are valid, but never longer than their CA
    */
   record Request(Path directory, KeyType keys, Set<String> hosts, Duration caLife, Duration life) {
     public Request {

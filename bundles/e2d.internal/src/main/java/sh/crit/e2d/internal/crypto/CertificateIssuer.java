@@ -8,7 +8,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Issues certificates for clients and renews certificates, with the files of an authority.
+ * Issues certificates for clients and renews certificates, with the files of a CA.
  *
  * <p><b>Lifecycle, threading, errors, cancellation</b> as {@link CertificateFiles}.
  */
@@ -48,7 +48,7 @@ public interface CertificateIssuer {
    * Who signs, and for how long.
    *
    * @param life empty for a year, or for the life that a renewed certificate had
-   * @param adopt whether certificates of an authority that is not in {@code caCert} are renewed too
+   * @param adopt whether certificates of a CA that is not in {@code caCert} are renewed too
    */
   record Terms(Path caCert, Path caKey, Optional<Duration> life, boolean adopt) {}
 
@@ -60,7 +60,7 @@ public interface CertificateIssuer {
    * @param text the certificate in PEM, with all that the renewed content had besides
    * @param key a new private key in PEM; empty after a renewal
    * @param forClient false for the certificate of a node
-   * @param shortened whether it ends early, together with its authority
+   * @param shortened whether it ends early, together with its CA
    */
   record Signed(
       String name,

@@ -6,7 +6,7 @@ import sh.crit.e2d.api.error.E2dException;
 
 /**
  * The certificates of clients that the cluster remembers, in order to warn before they end. It is
- * registered on nodes that have an authority. Any thread may call it.
+ * registered on nodes that have a CA. Any thread may call it.
  */
 public interface ClientCertificates {
   /**
@@ -29,10 +29,9 @@ public interface ClientCertificates {
   /**
    * Remembers a certificate, in the place of one with the same key.
    *
-   * @param content the certificate, with those between it and the authority
+   * @param content the certificate, with those between it and the CA
    * @return all of its name
-   * @throws E2dException BAD_USAGE unless it is a client's, and the cluster's authority has signed
-   *     it
+   * @throws E2dException BAD_USAGE unless it is a client's, and the cluster's CA has signed it
    */
   List<ClientCertificateView> remember(byte[] content, Consumer<String> notes) throws E2dException;
 

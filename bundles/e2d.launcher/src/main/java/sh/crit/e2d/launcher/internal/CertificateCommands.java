@@ -64,7 +64,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 record CertificateCommands(ProgramContext context) implements ProgramCommand {
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Longer chains do not occur, and a file may end with all authorities of a system. */
+  /** Longer chains do not occur, and a file may end with all CAs of a system. */
   private static final int MAX_CHAIN = 6;
 
   @Override
@@ -130,7 +130,7 @@ record CertificateCommands(ProgramContext context) implements ProgramCommand {
     }
   }
 
-  /** An authority beside the files counts only if none is configured. */
+  /** A CA beside the files counts only if none is configured. */
   private Terms terms(Call call, ConfigurationChoice choice, Path beside) throws E2dException {
     Optional<Duration> life = call.flag("--days").map(Long::valueOf).map(Duration::ofDays);
     boolean adopt = call.has("--adopt");
@@ -139,7 +139,7 @@ record CertificateCommands(ProgramContext context) implements ProgramCommand {
     if (call.has("--ca")) {
       return local;
     }
-    // The configuration comes first: kubeadm keeps the authority of Kubernetes beside its
+    // The configuration comes first: kubeadm keeps the CA of Kubernetes beside its
     // certificate for etcd.
     Configuration node = context.node(choice).read().configuration();
     if (node.get(Keys.CA_CERT).isPresent() && node.get(Keys.CA_KEY).isPresent()) {

@@ -17,7 +17,7 @@ import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 
-/** {@code certs init}: creates the files of an authority and of the certificates that it signs. */
+/** {@code certs init}: creates the files of a CA and of the certificates that it signs. */
 @CommandSpec(
     name = "certs init",
     summary = "creates a CA and TLS certificates signed by it; keeps existing files",

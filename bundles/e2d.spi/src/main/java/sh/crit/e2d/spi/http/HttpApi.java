@@ -123,7 +123,7 @@ public final class HttpApi implements AutoCloseable {
   }
 
   /**
-   * Trusts these authorities from now on, instead of Java's. Call it again to follow the file.
+   * Trusts these CAs from now on, instead of Java's. Call it again to follow the file.
    *
    * @param certificates a PEM file
    * @throws E2dException BAD_CONFIGURATION if it cannot be read or has no certificate

@@ -22,7 +22,7 @@ import sh.crit.e2d.transport.tls.TlsClient;
  * <p>It has a port of its own, because health and metrics at {@code listen.web} stay plain.
  */
 final class PageTls extends HttpsConfigurator {
-  /** How long a client may resume a session, also after its authority was replaced. */
+  /** How long a client may resume a session, also after its CA was replaced. */
   private static final Duration SESSIONS = Duration.ofMinutes(5);
 
   private PageTls(SSLContext context) {

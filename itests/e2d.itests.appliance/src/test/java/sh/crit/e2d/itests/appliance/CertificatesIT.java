@@ -29,7 +29,7 @@ class CertificatesIT {
   @TempDir Path dir;
 
   @Test
-  void anAuthorityForServersAloneIsToldBeforeTheStart() throws Exception {
+  void aCaForServersAloneIsToldBeforeTheStart() throws Exception {
     TestPki root = new TestPki(dir.resolve("root"));
     TestPki servers = root.intermediateForServers(dir.resolve("servers"));
     servers.issue("server", TestPki.Form.PKCS8_EC);

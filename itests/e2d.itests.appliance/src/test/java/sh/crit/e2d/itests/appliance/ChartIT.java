@@ -150,19 +150,19 @@ class ChartIT {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
-  void nothingReplacesTheAuthority(int major) throws Exception {
+  void nothingReplacesTheCa(int major) throws Exception {
     Helm helm = new Helm(major, dir);
     String release = " etcd -n life-" + major;
     String secrets = namespace("life-" + major) + "/secrets/";
     helm.onChart("install" + release).orFail();
-    JsonElement authority = data(secrets + "etcd-ca");
+    JsonElement ca = data(secrets + "etcd-ca");
     JsonElement client = data(secrets + "etcd-client-tls");
 
     helm.onChart("upgrade" + release, "--set", "tls.clients={client,second}").orFail();
-    assertEquals(at(authority, "ca.crt"), at(data(secrets + "etcd-second-tls"), "ca.crt"));
+    assertEquals(at(ca, "ca.crt"), at(data(secrets + "etcd-second-tls"), "ca.crt"));
     assertRefused(
         helm.onChart("upgrade" + release, "--set", "tls.existingSecret=copy"), "would replace");
-    server.must("POST", secrets, "{metadata: {name: copy}, data: " + authority + "}");
+    server.must("POST", secrets, "{metadata: {name: copy}, data: " + ca + "}");
     helm.onChart("upgrade" + release, "--set", "tls.existingSecret=copy").orFail();
     helm.run("rollback" + release, 1).orFail();
     assertEquals(client, data(secrets + "etcd-client-tls"));
@@ -172,7 +172,7 @@ class ChartIT {
     JsonObject blind = first(Helm.objects(helm.onChart("template" + release)), "Secret");
     assertTrue(
         server.send("PUT", secrets + "etcd-ca", blind.toString()).body().contains("Forbidden"));
-    assertEquals(authority, data(secrets + "etcd-ca"));
+    assertEquals(ca, data(secrets + "etcd-ca"));
     server.must("DELETE", secrets + "etcd-ca", "");
     assertRefused(helm.onChart("upgrade" + release), "CA is gone");
   }
@@ -282,7 +282,7 @@ class ChartIT {
   }
 
   @Test
-  void theAuthorityOfAnS3ServerLiesBesideTheConfiguration() {
+  void theCaOfAnS3ServerLiesBesideTheConfiguration() {
     String values =
         "backup.url=s3://b,backup.s3.caCert=-----BEGIN CERTIFICATE-----,backup.s3.kmsKeyId=alias/a,"
             + "standby.follow=s3://b?region=eu-west-1&profile=far";
@@ -530,9 +530,9 @@ class ChartIT {
 
   /** Validates the pod's file and variables, with its secrets below another root directory. */
   private static void validate(List<JsonObject> objects, Path root) throws IOException {
-    JsonElement authority = first(render("defaults"), "Secret").get("data");
+    JsonElement ca = first(render("defaults"), "Secret").get("data");
     for (String name : List.of("ca.crt", "ca.key")) {
-      mount(root.resolve("etc/e2d/pki/" + name), Base64.getDecoder().decode(text(authority, name)));
+      mount(root.resolve("etc/e2d/pki/" + name), Base64.getDecoder().decode(text(ca, name)));
     }
     mount(root.resolve("etc/e2d/root/password"), new byte[] {'p'});
     Map<String, String> environment = new HashMap<>();

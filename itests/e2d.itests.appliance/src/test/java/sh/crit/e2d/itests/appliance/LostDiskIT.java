@@ -45,14 +45,14 @@ class LostDiskIT {
     GoBackup.makeCa(dir);
     Files.createDirectories(dir.resolve("objects/backups"));
     server = new RealS3(dir.resolve("objects"), dir.resolve("s3-server.log"));
-    node = Node.of(dir.resolve("node"), Loopback.free(), authority());
+    node = Node.of(dir.resolve("node"), Loopback.free(), ca());
     node.environment(RealS3.ENVIRONMENT);
     node.run();
     node.awaitServing(1);
     Content.fill(node);
   }
 
-  private String authority() {
+  private String ca() {
     return "caCert: %s%ncaKey: %s%ncertLife: 0%n"
         .formatted(dir.resolve("ca.crt"), dir.resolve("ca.key"));
   }
@@ -86,7 +86,7 @@ class LostDiskIT {
   void anOrderlyStopStoresTheLatestChanges() throws IOException {
     String url = Files.createDirectories(dir.resolve("store")).toUri() + "etcd.snapshot";
     node.configure(
-        authority() + "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 5m}%n".formatted(url));
+        ca() + "snapshot: {file: \"%s\", interval: 1h, deltaInterval: 5m}%n".formatted(url));
     String backup = awaitBackup(url).get("id").getAsString();
     await("the recording").until(() -> node.log().contains("recording changes after revision"));
     node.put("after", backup);
@@ -126,7 +126,7 @@ class LostDiskIT {
   private void backUp(String store, String compression, boolean encrypted) {
     String url = folder(store) + "etcd.snapshot." + cases++;
     node.configure(
-        authority()
+        ca()
             + ("snapshot: {file: \"%s\", interval: 1h, compression: %s, encryption: %s,"
                     + " s3: {endpoint: \"%s\", pathStyle: true}}%n")
                 .formatted(url, compression, encrypted, server.endpoint()));

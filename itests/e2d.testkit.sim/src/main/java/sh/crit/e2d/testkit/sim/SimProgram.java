@@ -20,7 +20,7 @@ final class SimProgram implements EtcdProgram {
   }
 
   @Override
-  public boolean trusts(X509Certificate authority) {
+  public boolean trusts(X509Certificate ca) {
     return true;
   }
 

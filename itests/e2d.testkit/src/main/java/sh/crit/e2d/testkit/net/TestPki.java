@@ -49,7 +49,7 @@ public final class TestPki {
 
   private final Path dir;
   private final X500Name issuer;
-  private final PrivateKey authority;
+  private final PrivateKey ca;
 
   /** Returns the CA certificate in PEM format. */
   public final Path caCert;
@@ -64,7 +64,7 @@ public final class TestPki {
     this.dir = Files.createDirectories(dir);
     this.issuer = new X500Name("CN=" + name);
     KeyPair pair = pair(Form.PKCS8_EC);
-    this.authority = pair.getPrivate();
+    this.ca = pair.getPrivate();
     this.caCert = dir.resolve("ca.crt");
     JcaX509v3CertificateBuilder builder = builder(issuer, pair, Instant.now().plus(DAY));
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
@@ -84,13 +84,13 @@ public final class TestPki {
       this.issuer = new X509CertificateHolder(reader.readPemObject().getContent()).getSubject();
     }
     try (PemReader reader = new PemReader(Files.newBufferedReader(caKey))) {
-      this.authority =
+      this.ca =
           KeyFactory.getInstance("EC")
               .generatePrivate(new PKCS8EncodedKeySpec(reader.readPemObject().getContent()));
     }
   }
 
-  /** Creates an authority below this one that may not sign for clients. */
+  /** Creates a CA below this one that may not sign for clients. */
   public TestPki intermediateForServers(Path in) throws Exception {
     KeyPair pair = pair(Form.PKCS8_EC);
     JcaX509v3CertificateBuilder builder =
@@ -218,8 +218,7 @@ public final class TestPki {
   private X509Certificate sign(JcaX509v3CertificateBuilder builder)
       throws OperatorCreationException, GeneralSecurityException {
     return new JcaX509CertificateConverter()
-        .getCertificate(
-            builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(authority)));
+        .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(ca)));
   }
 
   private static void write(Path file, String title, byte[] der) throws IOException {

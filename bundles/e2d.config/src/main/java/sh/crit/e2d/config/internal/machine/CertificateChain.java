@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A way from a certificate to an authority, checked like etcd does it, a Go program. Does not check
- * the first certificate's names, usages and dates.
+ * A way from a certificate to a CA, checked like etcd does it, a Go program. Does not check the
+ * first certificate's names, usages and dates.
  *
  * @param certificates the first one, then each that has signed the one before
  */
@@ -26,39 +26,37 @@ record CertificateChain(List<X509Certificate> certificates) {
   private static final int SIGN_CERTIFICATES = 5;
 
   /**
-   * All ways from the first certificate to an authority; empty if none has signed it.
+   * All ways from the first certificate to a CA; empty if none has signed it.
    *
-   * @param others may contain intermediate authorities
+   * @param others may contain intermediate CAs
    */
   static List<CertificateChain> find(
-      X509Certificate first, List<X509Certificate> others, List<X509Certificate> authorities) {
+      X509Certificate first, List<X509Certificate> others, List<X509Certificate> cas) {
     List<CertificateChain> found = new ArrayList<>();
-    new CertificateChain(List.of(first)).extend(others, authorities, found);
+    new CertificateChain(List.of(first)).extend(others, cas, found);
     return found;
   }
 
   private void extend(
-      List<X509Certificate> others,
-      List<X509Certificate> authorities,
-      List<CertificateChain> found) {
+      List<X509Certificate> others, List<X509Certificate> cas, List<CertificateChain> found) {
     X509Certificate last = certificates.get(certificates.size() - 1);
-    if (authorities.contains(last)) {
+    if (cas.contains(last)) {
       found.add(this);
     } else if (certificates.size() < MAX_LENGTH) {
-      Stream.concat(authorities.stream(), others.stream())
+      Stream.concat(cas.stream(), others.stream())
           .distinct()
           .filter(each -> !certificates.contains(each) && signs(each, last))
           .map(each -> Stream.concat(certificates.stream(), Stream.of(each)).toList())
-          .forEach(longer -> new CertificateChain(longer).extend(others, authorities, found));
+          .forEach(longer -> new CertificateChain(longer).extend(others, cas, found));
     }
   }
 
-  private static boolean signs(X509Certificate authority, X509Certificate signed) {
-    if (!authority.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
+  private static boolean signs(X509Certificate ca, X509Certificate signed) {
+    if (!ca.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
       return false;
     }
     try {
-      signed.verify(authority.getPublicKey());
+      signed.verify(ca.getPublicKey());
       return true;
     } catch (NoSuchAlgorithmException e) {
       // A signature that the platform cannot verify is not necessarily wrong.
@@ -76,11 +74,11 @@ record CertificateChain(List<X509Certificate> certificates) {
         .findFirst();
   }
 
-  /** Why a certificate is not one of an authority for nodes, to continue a message; else empty. */
+  /** Why a certificate is not one of a CA for nodes, to continue a message; else empty. */
   static Optional<String> whyCannotSign(X509Certificate signer) {
     boolean[] usage = signer.getKeyUsage();
-    boolean authority = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;
-    if (!authority || (usage != null && !usage[SIGN_CERTIFICATES])) {
+    boolean ca = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;
+    if (!ca || (usage != null && !usage[SIGN_CERTIFICATES])) {
       return Optional.of(
           "is not marked as a CA; reissue that certificate with the basic constraint"
               + " CA:TRUE and the key usage keyCertSign");

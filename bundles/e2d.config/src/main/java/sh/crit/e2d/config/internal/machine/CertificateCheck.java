@@ -54,14 +54,14 @@ public final class CertificateCheck {
   /** Reports files that do not fit. */
   public void check() {
     Certificates files = loaded.configuration().certificates();
-    List<X509Certificate> authorities = read(Keys.CA_CERT, files.caCert());
-    if (!authorities.isEmpty()) {
-      pair(Keys.CA_CERT, files.caCert(), authorities, Keys.CA_KEY, files.caKey());
-      authorityDates(files.caCert().orElseThrow(), authorities);
-      files.caKey().ifPresent(key -> issuer(files.caCert().orElseThrow(), authorities));
+    List<X509Certificate> cas = read(Keys.CA_CERT, files.caCert());
+    if (!cas.isEmpty()) {
+      pair(Keys.CA_CERT, files.caCert(), cas, Keys.CA_KEY, files.caKey());
+      caDates(files.caCert().orElseThrow(), cas);
+      files.caKey().ifPresent(key -> issuer(files.caCert().orElseThrow(), cas));
     }
-    leaf(Keys.SERVER_CERT, files.serverCert(), Keys.SERVER_KEY, files.serverKey(), authorities);
-    leaf(Keys.PEER_CERT, files.peerCert(), Keys.PEER_KEY, files.peerKey(), authorities);
+    leaf(Keys.SERVER_CERT, files.serverCert(), Keys.SERVER_KEY, files.serverKey(), cas);
+    leaf(Keys.PEER_CERT, files.peerCert(), Keys.PEER_KEY, files.peerKey(), cas);
     read(Keys.PLUGINS_SIGNERS, loaded.configuration().get(Keys.PLUGINS_SIGNERS));
     files.caKey().ifPresent(this::backups);
     loaded.configuration().get(Keys.S3_CA_CERT).filter(Files::isRegularFile).ifPresent(this::store);
@@ -80,18 +80,17 @@ public final class CertificateCheck {
   }
 
   /** A store that cannot be used must not keep a cluster from starting. */
-  private void store(Path authorities) {
+  private void store(Path cas) {
     try {
-      PemFile.read(authorities).certificates();
+      PemFile.read(cas).certificates();
     } catch (IOException | GeneralSecurityException e) {
       problems.warn(origin(Keys.S3_CA_CERT), e.getMessage());
     }
   }
 
   /** Nobody would trust what the node issues. */
-  private void issuer(Path file, List<X509Certificate> authorities) {
-    List<Optional<String>> objections =
-        authorities.stream().map(CertificateChain::whyCannotSign).toList();
+  private void issuer(Path file, List<X509Certificate> cas) {
+    List<Optional<String>> objections = cas.stream().map(CertificateChain::whyCannotSign).toList();
     if (!objections.contains(Optional.<String>empty())) {
       unlessEtcdRuns(Keys.CA_CERT, file + " " + objections.get(0).orElseThrow());
     }
@@ -129,7 +128,7 @@ public final class CertificateCheck {
       Optional<Path> cert,
       Key<?> keyKey,
       Optional<Path> key,
-      List<X509Certificate> authorities) {
+      List<X509Certificate> cas) {
     boolean issued = loaded.configuration().certificates().issued();
     if (issued && cert.isPresent() && !IssuedPair.whole(cert.get(), key.orElseThrow())) {
       IssuedPair.obstacle(cert.get(), read(certKey, cert.filter(Files::exists)), key.get())
@@ -145,8 +144,8 @@ public final class CertificateCheck {
     if (issued && IssuedPair.renewable(chain.get(0))) {
       return;
     }
-    if (!authorities.isEmpty()) {
-      signatures(certKey, file, chain, authorities);
+    if (!cas.isEmpty()) {
+      signatures(certKey, file, chain, cas);
     }
     usage(certKey, file, chain.get(0));
     names(certKey, file, chain.get(0));
@@ -154,8 +153,8 @@ public final class CertificateCheck {
   }
 
   private void signatures(
-      Key<?> certKey, Path file, List<X509Certificate> chain, List<X509Certificate> authorities) {
-    List<CertificateChain> ways = CertificateChain.find(chain.get(0), chain, authorities);
+      Key<?> certKey, Path file, List<X509Certificate> chain, List<X509Certificate> cas) {
+    List<CertificateChain> ways = CertificateChain.find(chain.get(0), chain, cas);
     if (ways.isEmpty()) {
       problems.error(
           origin(certKey),
@@ -278,7 +277,7 @@ public final class CertificateCheck {
     }
   }
 
-  /** With the key of an authority, anyone can issue certificates for any name. */
+  /** With the key of a CA, anyone can issue certificates for any name. */
   private void secrecy(Key<?> key, Path file) {
     if (isReadableByAll(file)) {
       unlessEtcdRuns(key, file + " can be read by every user of this machine; chmod 600 it");
@@ -308,12 +307,12 @@ public final class CertificateCheck {
   }
 
   /**
-   * While an authority is being replaced, the file contains both the old and the new one. One of
-   * them must be valid.
+   * While a CA is being replaced, the file contains both the old and the new one. One of them must
+   * be valid.
    */
-  private void authorityDates(Path file, List<X509Certificate> authorities) {
+  private void caDates(Path file, List<X509Certificate> cas) {
     X509Certificate last =
-        authorities.stream()
+        cas.stream()
             .max(Comparator.comparing(each -> each.getNotAfter().toInstant()))
             .orElseThrow();
     dates(Keys.CA_CERT, file, last);

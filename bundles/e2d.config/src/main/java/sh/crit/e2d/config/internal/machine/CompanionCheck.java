@@ -35,7 +35,7 @@ public record CompanionCheck(
     Key<Optional<Path>> key = Keys.COMPANION_CA_CERT;
     try {
       if (read.get(key).isPresent()) {
-        // While an authority is being replaced, the file has both.
+        // While a CA is being replaced, the file has both.
         checkDates(key, Collections.max(PemFile.read(read.get(key).get()).chain(), BY_END));
       }
       key = Keys.COMPANION_CERT;

@@ -79,9 +79,9 @@ final class CompanionDefaults {
     }
   }
 
-  private void offerFiles(Path pki, String authority, String client, Path data) {
+  private void offerFiles(Path pki, String ca, String client, Path data) {
     offerEndpoints(List.of(LOCAL));
-    offer(Keys.COMPANION_CA_CERT, pki.resolve(authority).toString());
+    offer(Keys.COMPANION_CA_CERT, pki.resolve(ca).toString());
     offerPair(pki.resolve(client + ".crt"), pki.resolve(client + ".key"));
     offer(Keys.COMPANION_ETCD_DATA_DIR, data.toString());
   }
@@ -91,10 +91,10 @@ final class CompanionDefaults {
     offerEndpoints(etcd.endpoints());
     etcd.dataDir().ifPresent(dir -> offer(Keys.COMPANION_ETCD_DATA_DIR, dir.toString()));
     etcd.walDir().ifPresent(dir -> offer(Keys.COMPANION_ETCD_WAL_DIR, dir.toString()));
-    Optional<Path> authority = etcd.hostPath("trusted-ca-file");
-    if (authority.isPresent()) {
-      offer(Keys.COMPANION_CA_CERT, authority.get().toString());
-      Path client = authority.get().resolveSibling("healthcheck-client.crt");
+    Optional<Path> ca = etcd.hostPath("trusted-ca-file");
+    if (ca.isPresent()) {
+      offer(Keys.COMPANION_CA_CERT, ca.get().toString());
+      Path client = ca.get().resolveSibling("healthcheck-client.crt");
       if (Files.notExists(client)) {
         // kubeadm's server certificate is also one for a client, but not everybody's is.
         String side =

@@ -41,7 +41,7 @@ public final class CertificateInit implements CertificateFiles {
     Hosts.names(request.hosts());
     Path directory = request.directory().toAbsolutePath().normalize();
     CertificatePair ca = CertificatePair.in(directory, CA);
-    Optional<Authority> found = ca.exists() ? Optional.of(authority(ca)) : Optional.empty();
+    Optional<CertificateAuthority> found = ca.exists() ? Optional.of(issuer(ca)) : Optional.empty();
     List<CertificateProfile> missing = new ArrayList<>();
     List<Path> kept = new ArrayList<>(found.isPresent() ? ca.files() : List.of());
     List<String> warnings = new ArrayList<>();
@@ -58,16 +58,20 @@ public final class CertificateInit implements CertificateFiles {
   }
 
   private List<Path> write(
-      Request request, Path directory, Optional<Authority> found, List<CertificateProfile> missing)
+      Request request,
+      Path directory,
+      Optional<CertificateAuthority> found,
+      List<CertificateProfile> missing)
       throws E2dException {
     List<Path> written = new ArrayList<>();
     Instant now = clock.instant();
     makeDirectory(directory);
-    Authority authority =
-        found.orElseGet(() -> Authority.create(keys(request.keys()), now, request.caLife()));
+    CertificateAuthority issuer =
+        found.orElseGet(
+            () -> CertificateAuthority.create(keys(request.keys()), now, request.caLife()));
     if (found.isEmpty()) {
       CertificatePair ca = CertificatePair.in(directory, CA);
-      write(ca, authority.certificate(), authority.key().getEncoded());
+      write(ca, issuer.certificate(), issuer.key().getEncoded());
       written.addAll(ca.files());
     }
     for (CertificateProfile leaf : missing) {
@@ -75,7 +79,7 @@ public final class CertificateInit implements CertificateFiles {
       KeyPair keys = keys(request.keys());
       write(
           pair,
-          authority.issue(leaf, keys.getPublic(), request.hosts(), now, request.life()),
+          issuer.issue(leaf, keys.getPublic(), request.hosts(), now, request.life()),
           keys.getPrivate().getEncoded());
       written.addAll(pair.files());
     }
@@ -90,7 +94,7 @@ public final class CertificateInit implements CertificateFiles {
   }
 
   /** Reads the CA, which must be valid. */
-  private Authority authority(CertificatePair ca) throws E2dException {
+  private CertificateAuthority issuer(CertificatePair ca) throws E2dException {
     CertificatePair.Read read = ca.read();
     X509Certificate certificate = read.certificate();
     if (certificate.getBasicConstraints() < 0) {
@@ -103,12 +107,13 @@ public final class CertificateInit implements CertificateFiles {
               + certificate.getNotAfter().toInstant()
               + ", so its certificates would not be valid. Use another directory for a new CA");
     }
-    return new Authority(certificate, read.key());
+    return new CertificateAuthority(certificate, read.key());
   }
 
   /** Existing certificates need their CA: a new one beside them would look like their issuer. */
-  private static Authority signer(
-      Optional<Authority> found, CertificatePair pair, CertificatePair ca) throws E2dException {
+  private static CertificateAuthority signer(
+      Optional<CertificateAuthority> found, CertificatePair pair, CertificatePair ca)
+      throws E2dException {
     return found.orElseThrow(() ->
         CertificatePair.bad(
             pair.certificate(),
@@ -117,10 +122,11 @@ public final class CertificateInit implements CertificateFiles {
                 + "; put the CA beside it, or use another directory for a new one"));
   }
 
-  private List<String> problems(CertificatePair pair, Authority authority) throws E2dException {
+  private List<String> problems(CertificatePair pair, CertificateAuthority issuer)
+      throws E2dException {
     X509Certificate certificate = pair.read().certificate();
     List<String> problems = new ArrayList<>();
-    if (!authority.signed(certificate)) {
+    if (!issuer.signed(certificate)) {
       problems.add(pair.certificate() + " is not signed by the CA in this directory");
     }
     if (certificate.getNotAfter().toInstant().isBefore(clock.instant())) {

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.crypto.CertificateView;
  * Issues and renews the certificates of a node, if they are its own, and reports the state of all.
  * One update at a time; any thread may read the state.
  *
- * <p>A certificate is also renewed if it lacks an address of the node, if the authority has
- * changed, or if it was issued while the clock was ahead.
+ * <p>A certificate is also renewed if it lacks an address of the node, if the CA has changed, or if
+ * it was issued while the clock was ahead.
  */
 final class CertificateKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateKeeper.class);
@@ -37,7 +37,7 @@ final class CertificateKeeper {
   private static final int PARTS = 3;
 
   /** With a new certificate, members and clients would reject this node at once. */
-  private static final String UNKNOWN_AUTHORITY =
+  private static final String UNKNOWN_CA =
       "is not renewed, although caKey belongs to another CA: etcd was started without"
           + " that CA; list the old and the new certificate in caCert, and the old key"
           + " first in caKey, until all members have restarted";
@@ -76,34 +76,34 @@ final class CertificateKeeper {
   synchronized List<CertificateView> update() {
     List<CertificateView> found = new ArrayList<>();
     Instant now = clock.instant();
-    Optional<Authority> authority = Optional.empty();
+    Optional<CertificateAuthority> ca = Optional.empty();
     String caProblem = "";
     try {
-      Authorities authorities = Authorities.read(caCert);
+      TrustedCas cas = TrustedCas.read(caCert);
       try {
-        authority = caKey.isPresent() ? Optional.of(authorities.of(caKey.get())) : authority;
+        ca = caKey.isPresent() ? Optional.of(cas.of(caKey.get())) : ca;
       } catch (E2dException e) {
         caProblem = e.getMessage();
       }
-      X509Certificate shown = authority.map(Authority::certificate).orElseGet(authorities::last);
+      X509Certificate shown = ca.map(CertificateAuthority::certificate).orElseGet(cas::last);
       found.add(watched("ca", caCert, shown, CA_NOTICE, now, caProblem));
     } catch (E2dException e) {
       found.add(broken("ca", caCert, e));
     }
     for (KeptCertificate leaf : leaves) {
-      found.add(update(leaf, authority, caProblem, now));
+      found.add(update(leaf, ca, caProblem, now));
     }
     state = List.copyOf(found);
     return state;
   }
 
   private CertificateView update(
-      KeptCertificate leaf, Optional<Authority> authority, String caProblem, Instant now) {
+      KeptCertificate leaf, Optional<CertificateAuthority> ca, String caProblem, Instant now) {
     String use = leaf.use();
     Path file = leaf.pair().certificate();
     try {
       Optional<X509Certificate> found = leaf.find();
-      if (authority.isEmpty() || found.filter(there -> !leaf.isOurs(there)).isPresent()) {
+      if (ca.isEmpty() || found.filter(there -> !leaf.isOurs(there)).isPresent()) {
         X509Certificate there =
             found.orElseThrow(() ->
                 CertificatePair.bad(
@@ -112,7 +112,7 @@ final class CertificateKeeper {
                         + (caProblem.isEmpty() ? "" : " and cannot be issued: " + caProblem)));
         return watched(use, file, there, LEAF_NOTICE, now, "");
       }
-      return issued(leaf, found, authority.get(), now);
+      return issued(leaf, found, ca.get(), now);
     } catch (E2dException e) {
       return broken(use, file, e);
     }
@@ -120,34 +120,34 @@ final class CertificateKeeper {
 
   /** A certificate that cannot be renewed is used until its end. */
   private CertificateView issued(
-      KeptCertificate leaf, Optional<X509Certificate> found, Authority authority, Instant now)
+      KeptCertificate leaf, Optional<X509Certificate> found, CertificateAuthority ca, Instant now)
       throws E2dException {
     if (found.isEmpty()) {
-      X509Certificate made = made(leaf, authority, now);
-      return view(leaf, made, authority, "", now);
+      X509Certificate made = made(leaf, ca, now);
+      return view(leaf, made, ca, "", now);
     }
     X509Certificate there = found.get();
-    if (!authority.signed(there) && !trusted.test(authority.certificate())) {
-      return view(leaf, there, authority, UNKNOWN_AUTHORITY, now);
+    if (!ca.signed(there) && !trusted.test(ca.certificate())) {
+      return view(leaf, there, ca, UNKNOWN_CA, now);
     }
-    Optional<String> flaw = leaf.flaw(there, authority, now);
+    Optional<String> flaw = leaf.flaw(there, ca, now);
     if (flaw.isEmpty()) {
-      return view(leaf, there, authority, leaf.obstacle(), now);
+      return view(leaf, there, ca, leaf.obstacle(), now);
     }
     try {
-      X509Certificate renewed = leaf.renew(there, authority, now);
+      X509Certificate renewed = leaf.renew(there, ca, now);
       log("renewed a certificate", leaf, flaw.get(), renewed);
-      return view(leaf, renewed, authority, "", now);
+      return view(leaf, renewed, ca, "", now);
     } catch (E2dException e) {
       String problem =
           "must be renewed because " + flaw.get() + ", but that failed: " + e.getMessage();
-      return view(leaf, there, authority, problem, now);
+      return view(leaf, there, ca, problem, now);
     }
   }
 
-  private static X509Certificate made(KeptCertificate leaf, Authority authority, Instant now)
+  private static X509Certificate made(KeptCertificate leaf, CertificateAuthority ca, Instant now)
       throws E2dException {
-    X509Certificate made = leaf.make(authority, now);
+    X509Certificate made = leaf.make(ca, now);
     log("issued a certificate", leaf, "there was none", made);
     return made;
   }
@@ -162,8 +162,12 @@ final class CertificateKeeper {
   }
 
   private static CertificateView view(
-      KeptCertificate leaf, X509Certificate now, Authority authority, String problem, Instant at) {
-    String renewal = leaf.renewal(now, authority.certificate()).map(Instant::toString).orElse("");
+      KeptCertificate leaf,
+      X509Certificate now,
+      CertificateAuthority ca,
+      String problem,
+      Instant at) {
+    String renewal = leaf.renewal(now, ca.certificate()).map(Instant::toString).orElse("");
     Instant end = now.getNotAfter().toInstant();
     return new CertificateView(
         leaf.use(),

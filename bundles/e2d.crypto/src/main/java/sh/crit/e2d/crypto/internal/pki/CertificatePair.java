@@ -105,7 +105,7 @@ record CertificatePair(Path certificate, Path key) {
 
   /** Whether a private and a public key belong together, which a test signature shows. */
   static boolean isKeyOf(PrivateKey secret, PublicKey open) {
-    String algorithm = Authority.algorithm(secret);
+    String algorithm = CertificateAuthority.algorithm(secret);
     byte[] challenge = new byte[CHALLENGE_BYTES];
     new SecureRandom().nextBytes(challenge);
     try {

@@ -116,9 +116,9 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
     checks.start("e2d-certificates", Duration.ZERO, interval, keeper::update);
   }
 
-  private boolean trusted(X509Certificate authority) {
+  private boolean trusted(X509Certificate ca) {
     EtcdProcess process = etcd;
-    return process != null && process.program().trusts(authority);
+    return process != null && process.program().trusts(ca);
   }
 
   private static Duration interval(Duration life) {

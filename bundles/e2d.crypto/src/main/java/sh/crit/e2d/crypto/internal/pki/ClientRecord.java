@@ -20,7 +20,7 @@ import sh.crit.e2d.common.json.Gsons;
  * and any two lists can be merged.
  *
  * @param id a digest of its public key, so that a renewed certificate replaces the former one
- * @param authority the same for the authority that has signed it
+ * @param authority the same for the CA that has signed it
  * @param notBefore in seconds since 1970
  * @param notAfter in seconds since 1970
  * @param version the higher one counts; {@link #FOUND} if no operator has told of it

@@ -272,7 +272,7 @@ final class ClientRegister implements ClientCertificates {
     }
     return ClientRecord.of(
         chain.get(0),
-        Authorities.read(caCert)
+        TrustedCas.read(caCert)
             .signerOf(chain)
             .orElseThrow(() ->
                 refusal(ErrorCode.BAD_USAGE, "the certificate is not from a CA in " + caCert)));
@@ -293,8 +293,8 @@ final class ClientRegister implements ClientCertificates {
   private void publish() throws E2dException {
     List<ClientRecord> shown =
         records.stream().filter(each -> !each.forgotten() && isRecent(each)).toList();
-    UnaryOperator<String> ofAuthority = shown.isEmpty() ? any -> "" : problemsOfAuthorities();
-    views = shown.stream().map(each -> view(each, ofAuthority.apply(each.authority()))).toList();
+    UnaryOperator<String> ofCa = shown.isEmpty() ? any -> "" : problemsOfCas();
+    views = shown.stream().map(each -> view(each, ofCa.apply(each.authority()))).toList();
     try {
       // The directory is not made, because the disk may be gone.
       if (!records.equals(saved) && Files.isDirectory(file.getParent())) {
@@ -306,10 +306,10 @@ final class ClientRegister implements ClientCertificates {
     }
   }
 
-  /** Gives the problem of a certificate by the ID of its authority. */
-  private UnaryOperator<String> problemsOfAuthorities() {
+  /** Gives the problem of a certificate by the ID of its CA. */
+  private UnaryOperator<String> problemsOfCas() {
     try {
-      Authorities all = Authorities.read(caCert);
+      TrustedCas all = TrustedCas.read(caCert);
       Map<String, String> problems = new HashMap<>();
       all.certificates().forEach(each -> problems.put(ClientRecord.idOf(each), ""));
       if (caKey.isPresent() && problems.size() > 1) {
@@ -319,13 +319,13 @@ final class ClientRegister implements ClientCertificates {
       }
       return id -> problems.getOrDefault(id, "is from a CA that this node does not trust");
     } catch (E2dException e) {
-      // The status tells of the authority's files already.
+      // The status tells of the CA's files already.
       return any -> "";
     }
   }
 
-  private ClientCertificateView view(ClientRecord record, String ofAuthority) {
-    String problem = ofAuthority;
+  private ClientCertificateView view(ClientRecord record, String ofCa) {
+    String problem = ofCa;
     if (!clock.instant().isBefore(record.end())) {
       problem = "expired on " + record.end();
     } else if (problem.isEmpty() && endsSoon(record)) {

@@ -45,11 +45,11 @@ public final class FileIssuer implements CertificateIssuer {
           "NAME",
           "'" + Subjects.printable(name) + "' " + problem.get());
     }
-    Authority authority = authority(terms);
+    CertificateAuthority ca = ca(terms);
     KeyPair keys = CertificateInit.keys(type);
     byte[] key = keys.getPrivate().getEncoded();
     X509Certificate made =
-        authority.issueToClient(
+        ca.issueToClient(
             Subjects.ofClient(name), keys.getPublic(), clock.instant(), terms.life().orElse(YEAR));
     List<Path> files = List.of();
     if (directory.isPresent()) {
@@ -65,7 +65,7 @@ public final class FileIssuer implements CertificateIssuer {
     }
     return signed(
         made,
-        authority,
+        ca,
         files,
         PemFile.block("CERTIFICATE", NewFile.encoded(made)),
         PemFile.block("PRIVATE KEY", key));
@@ -105,7 +105,7 @@ public final class FileIssuer implements CertificateIssuer {
           file.orElse(INPUT),
           "is the certificate of a CA, which has to be replaced in steps; leave it out");
     }
-    Optional<X509Certificate> signer = Authorities.read(terms.caCert()).signerOf(content.chain());
+    Optional<X509Certificate> signer = TrustedCas.read(terms.caCert()).signerOf(content.chain());
     if (signer.isEmpty() && !terms.adopt()) {
       throw CertificatePair.bad(
           file.orElse(INPUT),
@@ -115,11 +115,11 @@ public final class FileIssuer implements CertificateIssuer {
               + Subjects.commonName(old)
               + "', add --adopt");
     }
-    Authority authority = authority(terms);
+    CertificateAuthority ca = ca(terms);
     boolean cutShort = signer.filter(its -> endTogether(old, its)).isPresent();
     X509Certificate made =
-        authority.renew(old, clock.instant(), terms.life().orElse(cutShort ? YEAR : life(old)));
-    return signed(made, authority, file.stream().toList(), content.textWith(made), "");
+        ca.renew(old, clock.instant(), terms.life().orElse(cutShort ? YEAR : life(old)));
+    return signed(made, ca, file.stream().toList(), content.textWith(made), "");
   }
 
   /** In whole days, so that the minutes by which certificates are backdated do not add up. */
@@ -135,7 +135,7 @@ public final class FileIssuer implements CertificateIssuer {
   }
 
   private static Signed signed(
-      X509Certificate made, Authority by, List<Path> files, String text, String key) {
+      X509Certificate made, CertificateAuthority by, List<Path> files, String text, String key) {
     return new Signed(
         Subjects.commonName(made),
         made,
@@ -146,10 +146,10 @@ public final class FileIssuer implements CertificateIssuer {
         endTogether(made, by.certificate()));
   }
 
-  private Authority authority(Terms terms) throws E2dException {
-    Authority authority = Authorities.read(terms.caCert()).of(terms.caKey());
-    Instant begin = authority.certificate().getNotBefore().toInstant();
-    Instant end = authority.certificate().getNotAfter().toInstant();
+  private CertificateAuthority ca(Terms terms) throws E2dException {
+    CertificateAuthority ca = TrustedCas.read(terms.caCert()).of(terms.caKey());
+    Instant begin = ca.certificate().getNotBefore().toInstant();
+    Instant end = ca.certificate().getNotAfter().toInstant();
     if (clock.instant().isBefore(begin) || !clock.instant().isBefore(end)) {
       throw CertificatePair.bad(
           terms.caCert(),
@@ -159,6 +159,6 @@ public final class FileIssuer implements CertificateIssuer {
               + end
               + "; replace the CA, or correct this machine's clock");
     }
-    return authority;
+    return ca;
   }
 }

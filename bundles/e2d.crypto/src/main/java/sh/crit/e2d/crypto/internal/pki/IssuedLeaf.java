@@ -76,8 +76,8 @@ record IssuedLeaf(
   }
 
   @Override
-  public Optional<String> flaw(X509Certificate certificate, Authority authority, Instant now) {
-    return KeptCertificate.super.flaw(certificate, authority, now).or(() -> lack(certificate));
+  public Optional<String> flaw(X509Certificate certificate, CertificateAuthority ca, Instant now) {
+    return KeptCertificate.super.flaw(certificate, ca, now).or(() -> lack(certificate));
   }
 
   private Optional<String> lack(X509Certificate certificate) {
@@ -87,7 +87,7 @@ record IssuedLeaf(
   }
 
   @Override
-  public X509Certificate make(Authority authority, Instant now) throws E2dException {
+  public X509Certificate make(CertificateAuthority ca, Instant now) throws E2dException {
     Path directory = pair.certificate().getParent();
     try {
       if (exclusive) {
@@ -97,7 +97,7 @@ record IssuedLeaf(
       throw NewFile.unusable(directory, "cannot be created: " + NewFile.reason(e), e);
     }
     KeyPair keys = CertificateInit.keys(KeyType.ECDSA);
-    X509Certificate made = authority.issue(leaf, keys.getPublic(), everywhere(), now, life);
+    X509Certificate made = ca.issue(leaf, keys.getPublic(), everywhere(), now, life);
     // The key is written last: a certificate without a key is replaced at the next start.
     NewFile.renewedCertificate(pair.certificate(), NewFile.encoded(made));
     NewFile.key(pair.key(), keys.getPrivate().getEncoded());
@@ -105,13 +105,13 @@ record IssuedLeaf(
   }
 
   @Override
-  public X509Certificate renew(X509Certificate old, Authority authority, Instant now)
+  public X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException {
     Set<String> names = exclusive ? everywhere() : normal(hosts);
     if (!exclusive) {
       names.addAll(hostsOf(old));
     }
-    X509Certificate made = authority.issue(leaf, old.getPublicKey(), names, now, life);
+    X509Certificate made = ca.issue(leaf, old.getPublicKey(), names, now, life);
     NewFile.renewedCertificate(pair.certificate(), NewFile.encoded(made));
     return made;
   }

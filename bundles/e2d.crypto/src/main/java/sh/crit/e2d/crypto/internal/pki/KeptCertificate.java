@@ -26,10 +26,11 @@ interface KeptCertificate {
   boolean isOurs(X509Certificate certificate);
 
   /** Creates a missing certificate and its key. */
-  X509Certificate make(Authority authority, Instant now) throws E2dException;
+  X509Certificate make(CertificateAuthority ca, Instant now) throws E2dException;
 
   /** Replaces a certificate by one for the same key. */
-  X509Certificate renew(X509Certificate old, Authority authority, Instant now) throws E2dException;
+  X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
+      throws E2dException;
 
   /** Returns what will make its use or its next renewal fail; empty if nothing is known. */
   default String obstacle() {
@@ -37,24 +38,24 @@ interface KeptCertificate {
   }
 
   /** Returns when a certificate is renewed; empty if a new one would not be valid longer. */
-  default Optional<Instant> renewal(X509Certificate certificate, X509Certificate authority) {
+  default Optional<Instant> renewal(X509Certificate certificate, X509Certificate ca) {
     Instant end = certificate.getNotAfter().toInstant();
-    return authority.getNotAfter().toInstant().isAfter(end)
+    return ca.getNotAfter().toInstant().isAfter(end)
         ? Optional.of(end.minus(life().dividedBy(PARTS)))
         : Optional.empty();
   }
 
   /** Returns why a certificate must be replaced now; empty if it need not. */
-  default Optional<String> flaw(X509Certificate certificate, Authority authority, Instant now) {
-    if (!authority.signed(certificate)) {
+  default Optional<String> flaw(X509Certificate certificate, CertificateAuthority ca, Instant now) {
+    if (!ca.signed(certificate)) {
       return Optional.of("it was issued by another CA");
     }
     Instant begin = certificate.getNotBefore().toInstant();
     // If the clock is before the start of the CA, a new certificate would not be valid either.
-    if (now.isBefore(begin) && !now.isBefore(authority.certificate().getNotBefore().toInstant())) {
+    if (now.isBefore(begin) && !now.isBefore(ca.certificate().getNotBefore().toInstant())) {
       return Optional.of("it is not valid before " + begin);
     }
-    if (renewal(certificate, authority.certificate()).filter(at -> !now.isBefore(at)).isPresent()) {
+    if (renewal(certificate, ca.certificate()).filter(at -> !now.isBefore(at)).isPresent()) {
       return Optional.of("it expires " + certificate.getNotAfter().toInstant());
     }
     return Optional.empty();

@@ -71,14 +71,14 @@ final class KeptClient implements KeptCertificate {
 
   /** The key is written first, and a key that is there already is used. */
   @Override
-  public X509Certificate make(Authority authority, Instant now) throws E2dException {
+  public X509Certificate make(CertificateAuthority ca, Instant now) throws E2dException {
     makeDirectory(pair.certificate().getParent());
     if (Files.notExists(pair.key(), LinkOption.NOFOLLOW_LINKS)) {
       NewFile.key(
           pair.key(),
           CertificateInit.keys(CertificateFiles.KeyType.ECDSA).getPrivate().getEncoded());
     }
-    X509Certificate made = authority.issueToClient(Subjects.ofClient(name), publicKey(), now, life);
+    X509Certificate made = ca.issueToClient(Subjects.ofClient(name), publicKey(), now, life);
     NewFile.certificate(pair.certificate(), NewFile.encoded(made));
     return made;
   }
@@ -110,13 +110,13 @@ final class KeptClient implements KeptCertificate {
 
   /** Whoever can write the file must not get a subject of their own choice signed. */
   @Override
-  public X509Certificate renew(X509Certificate old, Authority authority, Instant now)
+  public X509Certificate renew(X509Certificate old, CertificateAuthority ca, Instant now)
       throws E2dException {
     X509Certificate made;
-    if (Authorities.read(caCert).signerOf(List.of(old)).isPresent()) {
-      made = authority.renew(old, now, life);
+    if (TrustedCas.read(caCert).signerOf(List.of(old)).isPresent()) {
+      made = ca.renew(old, now, life);
     } else if (Subjects.of(old).equals(Subjects.ofClient(name))) {
-      made = authority.issueToClient(Subjects.ofClient(name), old.getPublicKey(), now, life);
+      made = ca.issueToClient(Subjects.ofClient(name), old.getPublicKey(), now, life);
     } else {
       throw CertificatePair.bad(
           pair.certificate(),

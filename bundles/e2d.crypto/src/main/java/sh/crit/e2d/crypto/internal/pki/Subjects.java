@@ -44,7 +44,7 @@ final class Subjects {
     return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("\\p{C}", "?");
   }
 
-  /** Whether a certificate is neither an authority's nor one that e2d has issued to a node. */
+  /** Whether a certificate is neither a CA's nor one that e2d has issued to a node. */
   static boolean isClient(X509Certificate certificate) {
     return certificate.getBasicConstraints() < 0
         && Stream.of("server", "peer")

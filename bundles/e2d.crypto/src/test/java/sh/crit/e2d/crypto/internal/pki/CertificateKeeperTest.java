@@ -112,7 +112,7 @@ class CertificateKeeperTest {
     CertificateKeeper keeper = pki.keeper(pki.leaf(CertificateProfile.SERVER));
     keeper.update();
     Path next = directory.resolve("next");
-    pki.authority(next);
+    pki.ca(next);
     String both =
         Files.readString(pki.ca.resolve("ca.crt")) + Files.readString(next.resolve("ca.crt"));
     Files.writeString(pki.ca.resolve("ca.crt"), both);
@@ -249,7 +249,7 @@ class CertificateKeeperTest {
                     true,
                     Set.of(),
                     NodePki.LIFE)),
-            authority -> true,
+            ca -> true,
             pki);
     CertificateView view = NodePki.of(CertificateProfile.SERVER, hindered.update());
     assertTrue(

@@ -34,7 +34,7 @@ class ClientRegisterTest implements ClientRegister.SharedList {
   private NodePki pki;
 
   @BeforeEach
-  void makeAuthority() throws Exception {
+  void makeCa() throws Exception {
     pki = new NodePki(directory, Instant.parse("2026-01-01T00:00:00Z"));
     Files.move(pki.ca.resolve("client.crt"), directory.resolve("client.crt"));
   }
@@ -179,11 +179,11 @@ class ClientRegisterTest implements ClientRegister.SharedList {
   }
 
   @Test
-  void tellsWhoStillDependsOnAReplacedAuthority() throws Exception {
+  void tellsWhoStillDependsOnAReplacedCa() throws Exception {
     Signed shop = tell(pki.client("shop", 100));
     Path next = directory.resolve("next");
     pki.pass(Duration.ofDays(1));
-    pki.authority(next);
+    pki.ca(next);
     for (String name : List.of("ca.crt", "ca.key")) {
       Files.writeString(
           pki.ca.resolve(name),

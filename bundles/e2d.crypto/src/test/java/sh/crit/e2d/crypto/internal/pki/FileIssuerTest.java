@@ -111,7 +111,7 @@ class FileIssuerTest {
   @Test
   void writesNothingIfOneFileIsRefused() throws Exception {
     X509Certificate old = pair.readCertificate();
-    pki.authority(directory.resolve("other"));
+    pki.ca(directory.resolve("other"));
     Path foreign = directory.resolve("other/client.crt");
     Path linked = Files.createLink(directory.resolve("hard"), pki.ca.resolve("client.crt"));
 
@@ -126,7 +126,7 @@ class FileIssuerTest {
   }
 
   @Test
-  void refusesBadNamesExistingFilesAndAnEndedAuthority() throws Exception {
+  void refusesBadNamesExistingFilesAndAnEndedCa() throws Exception {
     for (String name : List.of("../a", "a,O=x", "a\nb", "x".repeat(65))) {
       assertRefused("is not a name", () -> pki.client(name, 1));
     }

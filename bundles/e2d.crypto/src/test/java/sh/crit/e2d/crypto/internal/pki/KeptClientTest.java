@@ -76,10 +76,10 @@ class KeptClientTest {
   }
 
   @Test
-  void followsANewAuthorityOnceEtcdTrustsIt() throws Exception {
+  void followsANewCaOnceEtcdTrustsIt() throws Exception {
     X509Certificate first = pair.readCertificate();
     Files.move(pki.ca, directory.resolve("former"));
-    pki.authority(pki.ca);
+    pki.ca(pki.ca);
     pki.trusted = false;
     assertTrue(problem().startsWith("is not renewed"));
     assertEquals(first, pair.readCertificate());
@@ -88,12 +88,12 @@ class KeptClientTest {
     assertEquals("", problem());
     pair.read()
         .certificate()
-        .verify(Authorities.read(pki.ca.resolve("ca.crt")).last().getPublicKey());
+        .verify(TrustedCas.read(pki.ca.resolve("ca.crt")).last().getPublicKey());
   }
 
   @Test
   void signsNoSubjectOfAStrangerOrANode() throws Exception {
-    pki.authority(directory.resolve("other"));
+    pki.ca(directory.resolve("other"));
     NodePki.copy(directory.resolve("other/client.crt"), pair.certificate());
     assertTrue(problem().contains("is not from a CA"), problem());
 

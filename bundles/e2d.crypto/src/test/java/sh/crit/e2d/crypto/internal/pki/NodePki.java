@@ -35,11 +35,11 @@ final class NodePki extends Clock {
     this.now = now;
     this.ca = directory.resolve("ca");
     this.own = directory.resolve("own");
-    authority(ca);
+    ca(ca);
   }
 
   /** Creates a CA with certificates in a directory of its own. */
-  void authority(Path directory) throws E2dException {
+  void ca(Path directory) throws E2dException {
     new CertificateInit(this)
         .init(
             new Request(directory, KeyType.ECDSA, Set.of("10.0.0.9"), YEAR.multipliedBy(2), YEAR));
@@ -74,14 +74,14 @@ final class NodePki extends Clock {
         ca.resolve("ca.crt"),
         Optional.of(ca.resolve("ca.key")),
         List.of(leaves),
-        authority -> trusted,
+        ca -> trusted,
         this);
   }
 
   /** Returns a keeper that only monitors. */
   CertificateKeeper watcher(IssuedLeaf... leaves) {
     return new CertificateKeeper(
-        ca.resolve("ca.crt"), Optional.empty(), List.of(leaves), authority -> trusted, this);
+        ca.resolve("ca.crt"), Optional.empty(), List.of(leaves), ca -> trusted, this);
   }
 
   X509Certificate certificate(CertificateProfile leaf) throws E2dException {

@@ -43,31 +43,31 @@ class RenewalUnderLoadTest {
 
   @Test
   void clientsConnectWhileCertificatesAreRenewed() throws Exception {
-    X509Certificate authority = CertificatePair.in(pki.ca, "ca").read().certificate();
+    X509Certificate ca = CertificatePair.in(pki.ca, "ca").read().certificate();
     CertificatePair.Read client = CertificatePair.in(pki.ca, "client").read();
-    assertEquals(pki.certificate(CertificateProfile.SERVER), etcd.handshake(authority, client));
+    assertEquals(pki.certificate(CertificateProfile.SERVER), etcd.handshake(ca, client));
     AtomicBoolean ended = new AtomicBoolean();
     CompletableFuture<Integer> clients =
         CompletableFuture.supplyAsync(
-            () -> connect(authority, client, ended), Thread.ofPlatform().daemon()::start);
+            () -> connect(ca, client, ended), Thread.ofPlatform().daemon()::start);
     for (int i = 0; i < RENEWALS && !clients.isDone(); i++) {
       X509Certificate before = pki.certificate(CertificateProfile.SERVER);
       pki.keeper(pki.leaf(CertificateProfile.SERVER, "10.9.8." + i)).update();
       assertNotEquals(before, pki.certificate(CertificateProfile.SERVER));
-      etcd.handshake(authority, client);
+      etcd.handshake(ca, client);
     }
     ended.set(true);
     assertTrue(clients.get() > 0);
-    assertEquals(pki.certificate(CertificateProfile.SERVER), etcd.handshake(authority, client));
+    assertEquals(pki.certificate(CertificateProfile.SERVER), etcd.handshake(ca, client));
     assertTrue(etcd.isAlive());
   }
 
   /** Counts successful connections; ends with the first failure. */
-  private int connect(X509Certificate authority, CertificatePair.Read client, AtomicBoolean ended) {
+  private int connect(X509Certificate ca, CertificatePair.Read client, AtomicBoolean ended) {
     int count = 0;
     while (!ended.get()) {
       try {
-        etcd.handshake(authority, client);
+        etcd.handshake(ca, client);
         count++;
       } catch (IOException | GeneralSecurityException e) {
         throw new IllegalStateException("after " + count + " connections", e);
@@ -78,17 +78,17 @@ class RenewalUnderLoadTest {
 
   @Test
   void refusesCertificatesOfAnotherCaAndExpiredOnes() throws Exception {
-    X509Certificate authority = CertificatePair.in(pki.ca, "ca").read().certificate();
+    X509Certificate ca = CertificatePair.in(pki.ca, "ca").read().certificate();
     Path foreign = directory.resolve("foreign");
-    pki.authority(foreign);
+    pki.ca(foreign);
     CertificatePair.Read stranger = CertificatePair.in(foreign, "client").read();
-    assertThrows(IOException.class, () -> etcd.handshake(authority, stranger));
+    assertThrows(IOException.class, () -> etcd.handshake(ca, stranger));
 
     Files.delete(pki.ca.resolve("client.crt"));
     Files.delete(pki.ca.resolve("client.key"));
     pki.pass(Duration.ofDays(-400));
-    pki.authority(pki.ca);
+    pki.ca(pki.ca);
     CertificatePair.Read late = CertificatePair.in(pki.ca, "client").read();
-    assertThrows(IOException.class, () -> etcd.handshake(authority, late));
+    assertThrows(IOException.class, () -> etcd.handshake(ca, late));
   }
 }

@@ -37,11 +37,11 @@ final class TlsEtcd implements AutoCloseable {
   }
 
   /** Created for each connection, because a resumed session shows no certificate. */
-  private static SSLContext client(X509Certificate authority, CertificatePair.Read shown)
+  private static SSLContext client(X509Certificate ca, CertificatePair.Read shown)
       throws GeneralSecurityException, IOException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
-    trusted.setCertificateEntry("ca", authority);
+    trusted.setCertificateEntry("ca", ca);
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(trusted);
@@ -61,9 +61,9 @@ final class TlsEtcd implements AutoCloseable {
    *
    * @return the certificate that etcd presented
    */
-  X509Certificate handshake(X509Certificate authority, CertificatePair.Read shown)
+  X509Certificate handshake(X509Certificate ca, CertificatePair.Read shown)
       throws GeneralSecurityException, IOException {
-    SSLContext client = client(authority, shown);
+    SSLContext client = client(ca, shown);
     try (SSLSocket socket = (SSLSocket) client.getSocketFactory().createSocket()) {
       int port = URI.create(etcd.clientUrl).getPort();
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), MILLIS);

@@ -101,10 +101,10 @@ public final class EtcdClient implements AutoCloseable {
    * The node presents its server certificate, or its peer certificate if only that is for clients.
    */
   private static PemFiles identity(EtcdConfig config) {
-    String authority = text(config.caCert());
-    PemFiles server = new PemFiles(authority, text(config.serverCert()), text(config.serverKey()));
+    String ca = text(config.caCert());
+    PemFiles server = new PemFiles(ca, text(config.serverCert()), text(config.serverKey()));
     return server.isForServersOnly() && !config.companion() && !text(config.peerCert()).isEmpty()
-        ? new PemFiles(authority, text(config.peerCert()), text(config.peerKey()))
+        ? new PemFiles(ca, text(config.peerCert()), text(config.peerKey()))
         : server;
   }
 

@@ -306,13 +306,13 @@ final class EtcdPrograms implements EtcdProgram {
   }
 
   @Override
-  public boolean trusts(X509Certificate authority) {
+  public boolean trusts(X509Certificate ca) {
     if (running.getAsLong() == 0) {
       return true;
     }
     Optional<LaunchRecord> was = record();
     try {
-      return was.isPresent() && was.get().trusts(authority, settings);
+      return was.isPresent() && was.get().trusts(ca, settings);
     } catch (IOException e) {
       LOGGER.debug("a file is being replaced; the next round reads it again", e);
       return false;

@@ -12,11 +12,11 @@ import sh.crit.e2d.transport.tls.PemFile;
 /**
  * Tells whether certificates of clients may open the members' port, where no role guards anything.
  *
- * <p>etcd admits every certificate of the authority there, unless it names other addresses than the
+ * <p>etcd admits every certificate of the CA there, unless it names other addresses than the
  * caller's, or a flag asks for a certain name.
  *
- * <p>Certificates of clients can open it if the authority has name constraints, or if etcd.flags
- * turn etcd's check of addresses off. The status warns of both.
+ * <p>Certificates of clients can open it if the CA has name constraints, or if etcd.flags turn
+ * etcd's check of addresses off. The status warns of both.
  */
 final class PeerPort {
   private static final Pattern ONLY_MEMBERS =
@@ -24,7 +24,7 @@ final class PeerPort {
   private static final Pattern ANY_ADDRESS =
       Pattern.compile("--(experimental-)?peer-skip-client-san-verification=(?i:1|t|true)");
 
-  /** The chart has always named its authorities like this, also those of cert-manager. */
+  /** The chart has always named its CAs like this, also those of cert-manager. */
   private static final Pattern OF_CHART = Pattern.compile("CN=[a-z][a-z0-9-]* authority");
 
   private static final String NAME_CONSTRAINTS = "2.5.29.30";
@@ -34,7 +34,7 @@ final class PeerPort {
   /**
    * Returns a warning if they may.
    *
-   * @param caCert the file with the authorities; empty for none
+   * @param caCert the file with the CAs; empty for none
    * @param flags those with which etcd runs
    */
   static Optional<String> warning(String caCert, List<String> flags) {
@@ -44,7 +44,7 @@ final class PeerPort {
     Optional<String> cause =
         flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
             ? Optional.of("etcd.flags disables the address check, so client certificates")
-            : authorities(caCert).stream().flatMap(each -> cause(each).stream()).findFirst();
+            : cas(caCert).stream().flatMap(each -> cause(each).stream()).findFirst();
     return cause.map(words ->
         words
             + " are accepted on the peer port, which bypasses etcd's access control: set"
@@ -52,15 +52,15 @@ final class PeerPort {
             + " certificates, which is e2d-peer if e2d has issued them");
   }
 
-  private static Optional<String> cause(X509Certificate authority) {
-    if (OF_CHART.matcher(authority.getSubjectX500Principal().getName()).matches()) {
+  private static Optional<String> cause(X509Certificate ca) {
+    if (OF_CHART.matcher(ca.getSubjectX500Principal().getName()).matches()) {
       return Optional.of("client certificates from an earlier chart contain no address, so they");
     }
-    return Optional.ofNullable(authority.getExtensionValue(NAME_CONSTRAINTS))
+    return Optional.ofNullable(ca.getExtensionValue(NAME_CONSTRAINTS))
         .map(any -> "client certificates that e2d issues under name constraints");
   }
 
-  private static List<X509Certificate> authorities(String caCert) {
+  private static List<X509Certificate> cas(String caCert) {
     try {
       return PemFile.read(Path.of(caCert)).certificates();
     } catch (IOException | GeneralSecurityException e) {

@@ -99,7 +99,7 @@ class PeerPortTest {
   }
 
   @Test
-  void anotherAuthorityIsReportedOnlyIfAddressesAreNotChecked() throws Exception {
+  void anotherCaIsReportedOnlyIfAddressesAreNotChecked() throws Exception {
     String other = new TestPki(dir.resolve("other")).caCert.toString();
     String flag = "--experimental-peer-skip-client-san-verification=";
 

@@ -171,15 +171,15 @@ public record LaunchRecord(
   /**
    * Whether this etcd trusts certificates of a CA. Without certificates it asks for none.
    *
-   * @param authority one of the CAs that are configured now
+   * @param ca one of the CAs that are configured now
    * @param settings the current settings
    * @throws IOException when the configured CA file cannot be read
    */
-  public boolean trusts(X509Certificate authority, EtcdSettings settings) throws IOException {
+  public boolean trusts(X509Certificate ca, EtcdSettings settings) throws IOException {
     try {
       return trust.isEmpty()
           || trust.get(0).equals(trust(settings).stream().findFirst().orElse(""))
-          || trust.contains(Sha256.of(authority.getEncoded()));
+          || trust.contains(Sha256.of(ca.getEncoded()));
     } catch (CertificateException e) {
       throw new IllegalStateException("a certificate that was read can be written", e);
     }
@@ -198,8 +198,8 @@ public record LaunchRecord(
     byte[] content = Files.readAllBytes(Path.of(file));
     List<String> digests = new ArrayList<>(List.of(Sha256.of(content)));
     try {
-      for (X509Certificate authority : PemFile.read(Path.of(file)).certificates()) {
-        digests.add(Sha256.of(authority.getEncoded()));
+      for (X509Certificate ca : PemFile.read(Path.of(file)).certificates()) {
+        digests.add(Sha256.of(ca.getEncoded()));
       }
       return List.copyOf(digests);
     } catch (GeneralSecurityException e) {

@@ -52,7 +52,7 @@ public final class PemCopies {
         side.side(),
         side.caCert().isEmpty()
             ? ""
-            : file(side.caCert(), side.side() + "-ca.crt", PemFile::authoritiesForGo, starts),
+            : file(side.caCert(), side.side() + "-ca.crt", PemFile::casForGo, starts),
         file(side.cert(), side.side() + ".crt", PemFile::chainForGo, starts),
         file(side.key(), side.side() + ".key", PemFile::keyForGo, starts));
   }

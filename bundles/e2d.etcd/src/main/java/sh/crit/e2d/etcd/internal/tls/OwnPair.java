@@ -30,7 +30,7 @@ record OwnPair(String certificate, String key) {
   static final String KEY_FILE = "own.key";
 
   /** The extension basicConstraints with the flag CA. */
-  private static final byte[] IS_AUTHORITY = {
+  private static final byte[] IS_CA = {
     Der.OBJECT_ID, 3, 0x55, 0x1d, 0x13, Der.OCTET_STRING, 5, Der.SEQUENCE, 3, 1, 1, (byte) 0xff
   };
 
@@ -78,7 +78,7 @@ record OwnPair(String certificate, String key) {
   private static byte[] content(String user, byte[] algorithm, byte[] publicKey) {
     byte[] address = Der.element(Der.OCTET_STRING, Der.element(Der.SEQUENCE, LOOPBACK));
     byte[] extension = Der.element(Der.SEQUENCE, ALTERNATIVE_NAMES, address);
-    byte[] authority = user.equals(ROOT) ? Der.element(Der.SEQUENCE, IS_AUTHORITY) : new byte[0];
+    byte[] ca = user.equals(ROOT) ? Der.element(Der.SEQUENCE, IS_CA) : new byte[0];
     return Der.element(
         Der.SEQUENCE,
         Der.element(Der.CONTEXT, VERSION_3),
@@ -88,7 +88,7 @@ record OwnPair(String certificate, String key) {
         Der.element(Der.SEQUENCE, text(Der.UTC_TIME, ALWAYS[0]), text(Der.UTC_TIME, ALWAYS[1])),
         name(user),
         publicKey,
-        Der.element(Der.CONTEXT + 3, Der.element(Der.SEQUENCE, extension, authority)));
+        Der.element(Der.CONTEXT + 3, Der.element(Der.SEQUENCE, extension, ca)));
   }
 
   private static byte[] text(int tag, String text) {

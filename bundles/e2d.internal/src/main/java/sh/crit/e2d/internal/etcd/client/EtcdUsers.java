@@ -16,7 +16,7 @@ public interface EtcdUsers {
    * disabled, and if its common name is a user with the role root, or with a role that has one
    * permission to read everything. It is never so for a certificate that etcd's flags keep out.
    *
-   * @param client a certificate of the cluster's authority, which the caller has verified
+   * @param client a certificate of the cluster's CA, which the caller has verified
    */
   boolean readsAllKeys(String endpoint, X509Certificate client, Duration deadline)
       throws E2dException;

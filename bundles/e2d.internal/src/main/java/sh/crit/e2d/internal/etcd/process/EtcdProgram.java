@@ -63,12 +63,12 @@ public interface EtcdProgram {
   Optional<String> refusedFlags();
 
   /**
-   * Whether the running etcd was started with an authority in {@code caCert}, and so trusts its
+   * Whether the running etcd was started with a CA in {@code caCert}, and so trusts its
    * certificates. Also true if none is running, or one without certificates.
    *
-   * @param authority one that {@code caCert} contains now
+   * @param ca one that {@code caCert} contains now
    */
-  boolean trusts(X509Certificate authority);
+  boolean trusts(X509Certificate ca);
 
   /**
    * The configured program, or the one that was found if none is configured, even if {@link
@@ -119,7 +119,7 @@ public interface EtcdProgram {
 
   /**
    * Checks that {@link EtcdProcess#start} would find its program and the configured files, and that
-   * the certificates were issued by the configured authority.
+   * the certificates were issued by the configured CA.
    *
    * @throws E2dException ETCD_MISSING, STORAGE_UNUSABLE, BAD_CONFIGURATION with the problem
    */

@@ -20,7 +20,7 @@ import org.bouncycastle.tsp.TimeStampRequest;
 import org.bouncycastle.tsp.TimeStampResponseGenerator;
 import org.bouncycastle.tsp.TimeStampTokenGenerator;
 
-/** A timestamping authority (RFC 3161) with a time that the test sets. */
+/** A timestamping CA (RFC 3161) with a time that the test sets. */
 final class ClockServer implements AutoCloseable {
   private static final ASN1ObjectIdentifier POLICY = new ASN1ObjectIdentifier("1.2.3.4");
 

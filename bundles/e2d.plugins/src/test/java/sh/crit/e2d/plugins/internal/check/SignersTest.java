@@ -18,9 +18,9 @@ import sh.crit.e2d.plugins.internal.Jar;
 
 /** Signatures, made with the JDK's own signer. */
 class SignersTest {
-  private final TestSigner authority = TestSigner.authority("CN=authority");
-  private final TestSigner author = authority.issue("CN=author", 30);
-  private final TestSigner stranger = TestSigner.authority("CN=stranger").issue("CN=other", 30);
+  private final TestSigner ca = TestSigner.ca("CN=authority");
+  private final TestSigner author = ca.issue("CN=author", 30);
+  private final TestSigner stranger = TestSigner.ca("CN=stranger").issue("CN=other", 30);
   @TempDir Path dir;
 
   private Path unsigned() throws IOException {
@@ -56,16 +56,16 @@ class SignersTest {
     Path jar = author.sign(unsigned(), dir.resolve("signed.jar"));
 
     contains(objection(jar, author), "accepted");
-    contains(objection(jar, authority), "accepted");
-    contains(objection(jar, stranger, authority), "accepted");
+    contains(objection(jar, ca), "accepted");
+    contains(objection(jar, stranger, ca), "accepted");
   }
 
   @Test
   void refusesOtherSignaturesAndUnsignedJars() throws Exception {
     contains(
-        objection(stranger.sign(unsigned(), dir.resolve("s.jar")), authority),
+        objection(stranger.sign(unsigned(), dir.resolve("s.jar")), ca),
         "signed by CN=other, which plugins.signers does not accept");
-    contains(objection(unsigned(), authority), "is not signed, and plugins.signers is set");
+    contains(objection(unsigned(), ca), "is not signed, and plugins.signers is set");
   }
 
   /** A trusted signer is no certificate authority. */
@@ -81,14 +81,14 @@ class SignersTest {
   void detectsALaterAddition() throws Exception {
     Path jar = author.sign(unsigned(), dir.resolve("signed.jar"));
     change(jar, "x/added", "more");
-    contains(objection(jar, authority), "is signed, but x/added in it is not");
+    contains(objection(jar, ca), "is signed, but x/added in it is not");
   }
 
   @Test
   void detectsALaterChange() throws Exception {
     Path jar = author.sign(unsigned(), dir.resolve("signed.jar"));
     change(jar, "x/y", "other");
-    contains(objection(jar, authority), "is damaged: ");
+    contains(objection(jar, ca), "is damaged: ");
   }
 
   @Test
@@ -101,7 +101,7 @@ class SignersTest {
           Files.readString(manifest)
               .replace("Bundle-SymbolicName: a.b", "Bundle-SymbolicName: a.c"));
     }
-    contains(objection(jar, authority), "is damaged: ");
+    contains(objection(jar, ca), "is damaged: ");
   }
 
   private static void change(Path jar, String entry, String content) throws IOException {
@@ -112,9 +112,9 @@ class SignersTest {
 
   @Test
   void refusesAnExpiredCertificateWithItsDate() throws Exception {
-    TestSigner late = authority.issue("CN=late", -1);
+    TestSigner late = ca.issue("CN=late", -1);
 
-    Optional<String> objection = objection(late.sign(unsigned(), dir.resolve("l.jar")), authority);
+    Optional<String> objection = objection(late.sign(unsigned(), dir.resolve("l.jar")), ca);
 
     contains(objection, "signed by CN=late");
     contains(objection, "has expired on " + late.until());

@@ -48,7 +48,7 @@ final class TestSigner {
     this.chain = chain;
   }
 
-  static TestSigner authority(String name) {
+  static TestSigner ca(String name) {
     KeyPair keys = keys();
     return new TestSigner(keys, List.of(certificate(name, keys, name, keys, 3650, Role.AUTHORITY)));
   }

@@ -25,14 +25,14 @@ class TimestampsTest {
   private final Instant earlier =
       Instant.now().minus(Duration.ofDays(10)).truncatedTo(ChronoUnit.SECONDS);
 
-  private final TestSigner authority = TestSigner.authority("CN=authority");
-  private final TestSigner late = authority.issue("CN=late", -1);
-  private final TestSigner clock = authority.issueClock("CN=clock");
+  private final TestSigner ca = TestSigner.ca("CN=authority");
+  private final TestSigner late = ca.issue("CN=late", -1);
+  private final TestSigner clock = ca.issueClock("CN=clock");
   @TempDir Path dir;
 
   private String result(TestSigner stamping, Instant time) throws IOException {
     Path unsigned = Jar.bundle("a.b", "1.0.0").text("x/y", "z").write(dir.resolve("unsigned.jar"));
-    Path pem = Files.writeString(dir.resolve("signers.pem"), authority.pem());
+    Path pem = Files.writeString(dir.resolve("signers.pem"), ca.pem());
     try (ClockServer server = new ClockServer(stamping, time)) {
       Path jar = late.sign(unsigned, dir.resolve("signed.jar"), server.uri());
       CheckResult result =
@@ -57,8 +57,7 @@ class TimestampsTest {
 
   @Test
   void ignoresATimestampOfAnUntrustedSigner() throws Exception {
-    String result =
-        result(TestSigner.authority("CN=stranger").issueClock("CN=their clock"), earlier);
+    String result = result(TestSigner.ca("CN=stranger").issueClock("CN=their clock"), earlier);
 
     assertTrue(result.contains("and has no timestamp that is trusted"), result);
   }
@@ -70,12 +69,12 @@ class TimestampsTest {
 
   @Test
   void timestampNeedsACertificateForTimestamps() {
-    assertEquals(Optional.of(earlier), stamped(clock, earlier, authority));
-    assertEquals(Optional.empty(), stamped(authority.issue("CN=x", 30), earlier, authority));
-    assertEquals(Optional.empty(), stamped(clock, earlier, TestSigner.authority("CN=other")));
+    assertEquals(Optional.of(earlier), stamped(clock, earlier, ca));
+    assertEquals(Optional.empty(), stamped(ca.issue("CN=x", 30), earlier, ca));
+    assertEquals(Optional.empty(), stamped(clock, earlier, TestSigner.ca("CN=other")));
     Instant beyond = Instant.now().plus(Duration.ofDays(31));
-    assertEquals(Optional.empty(), stamped(clock, beyond, authority));
+    assertEquals(Optional.empty(), stamped(clock, beyond, ca));
     assertEquals(
-        Optional.empty(), new Timestamps(authority.chain()).of(new CodeSigner(late.path(), null)));
+        Optional.empty(), new Timestamps(ca.chain()).of(new CodeSigner(late.path(), null)));
   }
 }

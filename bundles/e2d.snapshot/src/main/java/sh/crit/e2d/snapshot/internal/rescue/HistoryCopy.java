@@ -187,7 +187,7 @@ final class HistoryCopy {
     return backup.withDamageAfter(chains.beforeDamage(backup).or(backup::damagedAfter));
   }
 
-  /** An older backup may have the key of a former authority, which must not stop the others. */
+  /** An older backup may have the key of a former CA, which must not stop the others. */
   private void noteUnusable(Entry backup, E2dException e) throws E2dException {
     if (!Failures.isDamage(e) && !Failures.isAboutKey(e) && e.code() != ErrorCode.FAILED) {
       throw e;

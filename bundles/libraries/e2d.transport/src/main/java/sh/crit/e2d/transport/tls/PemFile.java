@@ -130,8 +130,8 @@ public final class PemFile {
     return rest.stream().filter(each -> isIssuer(each, last)).findFirst();
   }
 
-  private static boolean isIssuer(X509Certificate authority, X509Certificate of) {
-    return authority.getSubjectX500Principal().equals(of.getIssuerX500Principal())
+  private static boolean isIssuer(X509Certificate ca, X509Certificate of) {
+    return ca.getSubjectX500Principal().equals(of.getIssuerX500Principal())
         && !of.getSubjectX500Principal().equals(of.getIssuerX500Principal());
   }
 
@@ -198,12 +198,12 @@ public final class PemFile {
   }
 
   /**
-   * The authorities for a program written in Go, which reads less.
+   * The CAs for a program written in Go, which reads less.
    *
    * @return empty if it reads the file as it is
    * @throws GeneralSecurityException as {@link #certificates}
    */
-  public Optional<String> authoritiesForGo() throws GeneralSecurityException {
+  public Optional<String> casForGo() throws GeneralSecurityException {
     List<X509Certificate> all = certificates();
     boolean alone = blocks.stream().allMatch(block -> block.label().equals(DerKind.CERTIFICATE));
     return alone && GoPem.reads(content, blocks) ? Optional.empty() : Optional.of(text(all));

@@ -21,7 +21,7 @@ import sh.crit.e2d.common.files.SavedText;
  * one long line, line ends written as {@code \n}, dashes that a word processor changed, or DER.
  */
 final class PemText {
-  /** More than all authorities trusted by an operating system need. */
+  /** More than all CAs trusted by an operating system need. */
   private static final int MAX_BYTES = 4 << 20;
 
   private static final String DASHES = "[-\u2010-\u2015]{2,}";

@@ -27,18 +27,17 @@ public final class TlsClient {
    * @throws IOException as {@link PemFile#read}
    * @throws GeneralSecurityException if it has no certificates
    */
-  public static TrustManagerFactory trust(Path authorities)
-      throws IOException, GeneralSecurityException {
-    return trust(PemFile.read(authorities).certificates());
+  public static TrustManagerFactory trust(Path cas) throws IOException, GeneralSecurityException {
+    return trust(PemFile.read(cas).certificates());
   }
 
   /** Trusts these certificates. */
-  public static TrustManagerFactory trust(List<X509Certificate> authorities)
+  public static TrustManagerFactory trust(List<X509Certificate> cas)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     int number = 0;
-    for (X509Certificate certificate : authorities) {
+    for (X509Certificate certificate : cas) {
       store.setCertificateEntry("ca-" + number++, certificate);
     }
     TrustManagerFactory factory =

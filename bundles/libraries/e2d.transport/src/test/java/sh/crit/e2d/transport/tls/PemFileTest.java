@@ -32,7 +32,7 @@ class PemFileTest {
   private TestPki pki;
 
   @BeforeEach
-  void makeAuthority() throws Exception {
+  void makeCa() throws Exception {
     pki = new TestPki(directory.resolve("pki"));
   }
 

@@ -93,7 +93,7 @@ class SavedPemTest {
     }
     assertEquals(List.of("CN=a", "CN=test CA"), names);
     assertEquals(Optional.of(cert + ca), PemFile.read(joined).chainForGo());
-    assertEquals(Optional.of(ca + cert), PemFile.read(joined).authoritiesForGo());
+    assertEquals(Optional.of(ca + cert), PemFile.read(joined).casForGo());
   }
 
   @Test
@@ -106,7 +106,7 @@ class SavedPemTest {
     assertEquals(Optional.of(cert + ca), PemFile.read(write(ca + cert)).chainForGo());
     assertEquals(
         Optional.of(ca),
-        PemFile.read(write(ca + key)).authoritiesForGo(),
+        PemFile.read(write(ca + key)).casForGo(),
         "etcd takes each block of that file for a certificate");
     for (Map.Entry<String, byte[]> each : spoilt(cert).entrySet()) {
       Path file = Files.write(directory.resolve("x.pem"), each.getValue());

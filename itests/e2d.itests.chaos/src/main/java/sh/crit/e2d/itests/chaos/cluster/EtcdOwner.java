@@ -29,7 +29,7 @@ public final class EtcdOwner {
    * Creates it; nothing runs yet.
    *
    * @param home the unpacked appliance, whose command makes the certificates
-   * @param pki the directory of the authority and the client's certificate; empty without TLS
+   * @param pki the directory of the CA and the client's certificate; empty without TLS
    * @param flags what each etcd gets beside its name, addresses and files
    */
   public EtcdOwner(Path home, Path program, Optional<Path> pki, List<String> flags) {
@@ -100,7 +100,7 @@ public final class EtcdOwner {
     // On busy cores, the logins of all clients at once would time out again and again.
     line.add("--bcrypt-cost=4");
     line.addAll(flags);
-    pki.ifPresent(authority -> line.addAll(certify(member, authority)));
+    pki.ifPresent(ca -> line.addAll(certify(member, ca)));
     member.plain().install(line);
     member.plain().start();
   }
@@ -115,12 +115,11 @@ public final class EtcdOwner {
   }
 
   /** Makes a certificate for the member's address, and returns the flags that name it. */
-  private List<String> certify(ChaosNode member, Path authority) {
+  private List<String> certify(ChaosNode member, Path ca) {
     String address = member.host().address();
-    Path own = authority.resolve(address);
+    Path own = ca.resolve(address);
     if (!Files.exists(own)) {
-      Commands.run(
-          List.of(), "cp -p %1$s/ca.crt %1$s/ca.key %2$s".formatted(authority, Trees.make(own)));
+      Commands.run(List.of(), "cp -p %1$s/ca.crt %1$s/ca.key %2$s".formatted(ca, Trees.make(own)));
       Commands.run(
           List.of(), "%s/bin/e2d certs init --dir %s --hosts %s".formatted(home, own, address));
     }

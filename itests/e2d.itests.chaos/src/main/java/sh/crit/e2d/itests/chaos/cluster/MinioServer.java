@@ -15,8 +15,8 @@ import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
 
 /**
- * A real MinIO on the bridge of the test's network, with a private authority and a KMS key. Its
- * newest bucket is the store, and the methods for objects mean that one.
+ * A real MinIO on the bridge of the test's network, with a private CA and a KMS key. Its newest
+ * bucket is the store, and the methods for objects mean that one.
  */
 public final class MinioServer implements AutoCloseable {
   /** The one that {@code .ci/fetch} has to install. */

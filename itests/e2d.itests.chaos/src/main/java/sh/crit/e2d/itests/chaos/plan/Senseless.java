@@ -94,7 +94,7 @@ public final class Senseless {
 
   private Senseless() {}
 
-  /** Only backups are encrypted, and their key is derived from that of the authority. */
+  /** Only backups are encrypted, and their key is derived from that of the CA. */
   static boolean isSensible(SetUp setUp) {
     return (!setUp.has(Factor.ENCRYPTION) || (setUp.has(Factor.TLS) && setUp.has(Factor.BACKUPS)))
         && (!setUp.has(Factor.STORE) || setUp.has(Factor.BACKUPS))

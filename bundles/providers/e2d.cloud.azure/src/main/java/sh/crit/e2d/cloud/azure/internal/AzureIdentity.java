@@ -68,7 +68,7 @@ final class AzureIdentity {
     return new Tokens.Token(issued.access_token(), Duration.ofSeconds(seconds));
   }
 
-  /** The authority of the cloud that a host belongs to. */
+  /** The CA of the cloud that a host belongs to. */
   static String authorityOf(String host) {
     if (host.endsWith(".chinacloudapi.cn")) {
       return "https://login.chinacloudapi.cn";

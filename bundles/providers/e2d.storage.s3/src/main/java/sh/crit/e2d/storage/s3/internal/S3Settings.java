@@ -44,7 +44,7 @@ public record S3Settings(
   /**
    * Whom the client trusts, who it is, and how the server protects what it stores.
    *
-   * @param caCert authorities to trust besides those of the system
+   * @param caCert CAs to trust besides those of the system
    * @param profile of Amazon's files, in place of all other sources of credentials
    */
   record Security(

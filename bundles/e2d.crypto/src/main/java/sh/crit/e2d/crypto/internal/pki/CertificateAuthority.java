@@ -42,7 +42,7 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
  * @param certificate the CA certificate
  * @param key its private key
  */
-record Authority(X509Certificate certificate, PrivateKey key) {
+record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   /**
    * Certificates become valid slightly earlier, because the clocks of other machines may be behind.
    */
@@ -57,7 +57,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
   private static final int P384_BITS = 384;
 
   /** Creates a CA with a unique name, because CAs of the same name would be confused. */
-  static Authority create(KeyPair keys, Instant now, Duration life) {
+  static CertificateAuthority create(KeyPair keys, Instant now, Duration life) {
     byte[] id = keyId(keys.getPublic()).getKeyIdentifier();
     X500Name name = new X500Name("O=e2d,CN=e2d CA " + HexFormat.of().formatHex(id, 0, NAME_BYTES));
     X509v3CertificateBuilder builder = builder(name, name, now, now.plus(life), keys.getPublic());
@@ -67,7 +67,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         Extension.keyUsage,
         true,
         new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign | KeyUsage.digitalSignature));
-    return new Authority(signed(builder, keys.getPrivate()), keys.getPrivate());
+    return new CertificateAuthority(signed(builder, keys.getPrivate()), keys.getPrivate());
   }
 
   /**
@@ -123,8 +123,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
   /**
    * Names an address from which nobody connects. etcd's peer port compares the caller's address
    * with those in its certificate, but admits a certificate without any. The client port does not
-   * compare. Under an authority with name constraints, the address could make the certificate
-   * invalid.
+   * compare. Under a CA with name constraints, the address could make the certificate invalid.
    */
   private void barFromPeerPort(X509v3CertificateBuilder builder) {
     if (certificate.getExtensionValue(Extension.nameConstraints.getId()) == null) {

@@ -13,14 +13,14 @@ import sh.crit.e2d.crypto.internal.PrivateKeyFile;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /** The CAs that a node trusts: one, or several while a CA is being replaced. */
-record Authorities(Path file, List<X509Certificate> certificates) {
+record TrustedCas(Path file, List<X509Certificate> certificates) {
   /**
    * Reads the CAs of a file.
    *
    * @throws E2dException if the file cannot be read or has no certificate
    */
-  static Authorities read(Path file) throws E2dException {
-    return new Authorities(file, CertificatePair.readChain(file));
+  static TrustedCas read(Path file) throws E2dException {
+    return new TrustedCas(file, CertificatePair.readChain(file));
   }
 
   /** Returns the CA that has signed the first certificate, itself or through the further ones. */
@@ -29,9 +29,9 @@ record Authorities(Path file, List<X509Certificate> certificates) {
     boolean continues =
         chain.size() > 1
             && chain.get(1).getBasicConstraints() >= 0
-            && Authority.isSigner(chain.get(1), first);
+            && CertificateAuthority.isSigner(chain.get(1), first);
     return certificates.stream()
-        .filter(each -> Authority.isSigner(each, first))
+        .filter(each -> CertificateAuthority.isSigner(each, first))
         .findFirst()
         .or(() -> continues ? signerOf(chain.subList(1, chain.size())) : Optional.empty());
   }
@@ -68,11 +68,11 @@ record Authorities(Path file, List<X509Certificate> certificates) {
    *
    * @throws E2dException if the key cannot be read or does not belong to any of them
    */
-  Authority of(Path caKey) throws E2dException {
+  CertificateAuthority of(Path caKey) throws E2dException {
     PrivateKey key = PrivateKeyFile.forSigning(caKey);
     for (X509Certificate each : certificates) {
       if (CertificatePair.isKeyOf(key, each.getPublicKey())) {
-        return new Authority(each, key);
+        return new CertificateAuthority(each, key);
       }
     }
     throw CertificatePair.bad(caKey, "does not belong to any certificate in " + file);

@@ -26,11 +26,11 @@ import sh.crit.e2d.crypto.internal.BouncyClusterKeys;
 import sh.crit.e2d.testkit.net.TrustAll;
 
 /** A certificate authority with its key in a file, and its certificates. */
-final class TestAuthority {
+final class TestCa {
   private final KeyPair keys;
   private final Path keyFile;
 
-  TestAuthority(Path keyFile) throws GeneralSecurityException, IOException {
+  TestCa(Path keyFile) throws GeneralSecurityException, IOException {
     this.keys = ecKeys();
     this.keyFile = keyFile;
     String body =
@@ -48,9 +48,7 @@ final class TestAuthority {
     return new CaKeyCredentials(keyFile, BouncyClusterKeys::new);
   }
 
-  /**
-   * The TLS context of an intruder that has a certificate of this authority and trusts every peer.
-   */
+  /** The TLS context of an intruder that has a certificate of this CA and trusts every peer. */
   GossipCredentials ofLeaf()
       throws GeneralSecurityException, IOException, OperatorCreationException {
     KeyPair leaf = ecKeys();
