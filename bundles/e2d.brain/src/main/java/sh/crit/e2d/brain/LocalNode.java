@@ -14,8 +14,8 @@ import sh.crit.e2d.internal.cluster.Ballot;
  */
 public record LocalNode(
     String name, String instance, String peerUrl, String clientUrl, HostPort gossip) {
-  /** This node as a founder. */
-  public Ballot.Founder founder() {
-    return new Ballot.Founder(name, peerUrl);
+  /** This node as an initial member. */
+  public Ballot.InitialMember initialMember() {
+    return new Ballot.InitialMember(name, peerUrl);
   }
 }

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * @param joining the member ID under which this node was added but has not started yet
  * @param retries failures, and the pause that follows them
  * @param hadData whether this node saw member data here that it did not move aside
- * @param foundedHere whether etcd was started as a founder since the appliance started
+ * @param bootstrappedHere whether etcd was started as an initial member since the appliance started
  * @param memberFailures since when other members have had failures
  * @param quorumLoss whether the majority is lost, and which node this one wants to recover from
  * @param restoreProgress the progress of a restore
@@ -22,7 +22,7 @@ public record Memory(
     OptionalLong joining,
     Retries retries,
     boolean hadData,
-    boolean foundedHere,
+    boolean bootstrappedHere,
     MemberFailures memberFailures,
     QuorumLossState quorumLoss,
     RestoreProgress restoreProgress,
@@ -61,7 +61,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         restoreProgress,
@@ -80,7 +80,7 @@ public record Memory(
         id,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         restoreProgress,
@@ -120,7 +120,7 @@ public record Memory(
         joining,
         other,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         restoreProgress,
@@ -129,13 +129,13 @@ public record Memory(
   }
 
   /** With the history of the local data. */
-  public Memory withPast(boolean data, boolean founded) {
+  public Memory withPast(boolean data, boolean bootstrapped) {
     return new Memory(
         startedNanos,
         joining,
         retries,
         data,
-        founded,
+        bootstrapped,
         memberFailures,
         quorumLoss,
         restoreProgress,
@@ -149,7 +149,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         other,
         quorumLoss,
         restoreProgress,
@@ -163,7 +163,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         other,
         restoreProgress,
@@ -177,7 +177,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         other,
@@ -191,7 +191,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         restoreProgress,
@@ -205,7 +205,7 @@ public record Memory(
         joining,
         retries,
         hadData,
-        foundedHere,
+        bootstrappedHere,
         memberFailures,
         quorumLoss,
         restoreProgress,

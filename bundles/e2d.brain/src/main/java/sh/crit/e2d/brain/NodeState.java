@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.Rewind;
@@ -14,13 +14,13 @@ import sh.crit.e2d.internal.cluster.Rewind;
  * What a node must never forget, so it is saved on disk.
  *
  * @param name its member name; empty until it has one
- * @param founding its promises to found clusters
+ * @param bootstrap its promises to bootstrap clusters
  * @param stance whether the operator wants it to take part
  * @param heldData whether member data existed here that this node has not moved aside since
  * @param removedBy the cluster that removed this node and may still exist; 0 for none, and as soon
  *     as there is member data here again
  * @param startEmpty whether the operator ordered an empty cluster, whatever a backup store holds;
- *     reset when one is founded
+ *     reset when one is bootstrapped
  * @param recoveries recoveries of the cluster whose data is here; some may only have been started
  *     before a crash, and some may have given up this data
  * @param rewind the order to restore a backup in place, until it is carried out or withdrawn
@@ -33,7 +33,7 @@ import sh.crit.e2d.internal.cluster.Rewind;
 public record NodeState(
     String name,
     Stance stance,
-    FoundingRecord founding,
+    BootstrapRecord bootstrap,
     boolean heldData,
     long removedBy,
     boolean startEmpty,
@@ -47,7 +47,7 @@ public record NodeState(
       new NodeState(
           "",
           Stance.ACTIVE,
-          FoundingRecord.NONE,
+          BootstrapRecord.NONE,
           false,
           0,
           false,
@@ -72,7 +72,7 @@ public record NodeState(
     return new NodeState(
         newName,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,
@@ -85,12 +85,12 @@ public record NodeState(
 
   /** With one more promise, which ends the commitment to the previous one. */
   public NodeState withVote(Ballot ballot) {
-    List<Ballot> votes = new ArrayList<>(founding.votes());
+    List<Ballot> votes = new ArrayList<>(bootstrap.votes());
     votes.add(ballot);
     return new NodeState(
         name,
         stance,
-        new FoundingRecord(votes, false),
+        new BootstrapRecord(votes, false),
         heldData,
         removedBy,
         startEmpty,
@@ -105,7 +105,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        new FoundingRecord(founding.votes(), committed),
+        new BootstrapRecord(bootstrap.votes(), committed),
         heldData,
         removedBy,
         startEmpty,
@@ -120,7 +120,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         held,
         removedBy,
         startEmpty,
@@ -136,7 +136,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         cluster,
         startEmpty,
@@ -151,7 +151,7 @@ public record NodeState(
     return new NodeState(
         name,
         wanted,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,
@@ -166,7 +166,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         wanted,
@@ -181,7 +181,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,
@@ -196,7 +196,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,
@@ -212,7 +212,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,
@@ -228,7 +228,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        FoundingRecord.NONE,
+        BootstrapRecord.NONE,
         heldData,
         removedBy,
         startEmpty,
@@ -248,7 +248,7 @@ public record NodeState(
     return new NodeState(
         name,
         stance,
-        founding,
+        bootstrap,
         heldData,
         removedBy,
         startEmpty,

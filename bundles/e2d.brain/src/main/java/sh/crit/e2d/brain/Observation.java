@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.cluster.Vitals;
  * @param backup what the backup store holds
  * @param lastStep the outcome of the last step, if there was one
  * @param wallMillis the wall clock, in milliseconds since 1970. It may be wrong, and no decision
- *     depends on it; founders agree on it to expire leases in a backup
+ *     depends on it; initial members agree on it to expire leases in a backup
  */
 public record Observation(
     LocalNode self,

@@ -31,7 +31,7 @@ public enum Situation {
   /** No node has data, and at least one can read a backup. */
   ALL_RESTORE(12),
   /** No node has data or a backup. */
-  FOUND_TOGETHER(13),
+  BOOTSTRAP_TOGETHER(13),
   /** Nodes, members or facts are missing. */
   WAITS_FOR_NODES(14),
   /** There is data of two clusters, or of two continuations of one. */

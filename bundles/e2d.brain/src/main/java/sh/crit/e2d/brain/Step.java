@@ -41,7 +41,7 @@ public sealed interface Step {
     }
   }
 
-  /** Start etcd as a founder. The commitment is saved first. */
+  /** Start etcd as an initial member. The commitment is saved first. */
   record Found(Ballot ballot) implements Step {
     @Override
     public String describe() {
@@ -150,7 +150,7 @@ public sealed interface Step {
   }
 
   /** Start etcd without data, as the member that the cluster already lists. */
-  record Join(ClusterReading basis, long memberId, List<Ballot.Founder> initialCluster)
+  record Join(ClusterReading basis, long memberId, List<Ballot.InitialMember> initialCluster)
       implements Step {
     public Join {
       initialCluster = List.copyOf(initialCluster);
@@ -411,7 +411,7 @@ public sealed interface Step {
 
   private static String names(Ballot ballot) {
     return ballot.founders().stream()
-        .map(Ballot.Founder::name)
+        .map(Ballot.InitialMember::name)
         .collect(Collectors.joining(", ", "[", "]"));
   }
 }

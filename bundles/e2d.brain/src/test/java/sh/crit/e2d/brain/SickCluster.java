@@ -11,10 +11,10 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -88,7 +88,7 @@ final class SickCluster {
               "",
               id <= 3,
               data(),
-              FoundingRecord.NONE,
+              BootstrapRecord.NONE,
               Optional.empty(),
               List.of(),
               Optional.of(stance),

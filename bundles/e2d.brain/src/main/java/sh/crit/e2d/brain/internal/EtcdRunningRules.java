@@ -13,7 +13,7 @@ import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.StoreOwners;
 import sh.crit.e2d.brain.internal.context.Tenures;
-import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
+import sh.crit.e2d.brain.internal.founding.BootstrapFromBackup;
 import sh.crit.e2d.brain.internal.healing.Healing;
 import sh.crit.e2d.brain.internal.recovery.AbandonedCopies;
 import sh.crit.e2d.brain.internal.recovery.AddressChange;
@@ -119,7 +119,7 @@ final class EtcdRunningRules {
   }
 
   private static Optional<Decision> upkeep(RuleContext context, ClusterReading cluster) {
-    return FoundingFromBackup.mark(context, cluster)
+    return BootstrapFromBackup.mark(context, cluster)
         .or(() -> Replacement.removeGone(context, cluster, NodeStatus.RUNNING))
         .or(() -> MemberCleanup.decide(context, cluster));
   }
@@ -157,8 +157,8 @@ final class EtcdRunningRules {
   }
 
   /**
-   * Whether clients belong here all the same. A cluster that was founded empty by mistake has a
-   * lower revision than the right one, and a restored one has a higher one than its predecessor.
+   * Whether clients belong here all the same. A cluster that was bootstrapped empty by mistake has
+   * a lower revision than the right one, and a restored one has a higher one than its predecessor.
    */
   private static boolean isUnrivalled(RuleContext context, ClusterReading cluster) {
     return DivergedClusters.runningApart(context, cluster).isEmpty()

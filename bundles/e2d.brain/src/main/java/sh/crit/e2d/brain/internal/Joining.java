@@ -11,8 +11,8 @@ import sh.crit.e2d.brain.internal.context.FailureDetector;
 import sh.crit.e2d.brain.internal.context.MemberElsewhere;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
-import sh.crit.e2d.brain.internal.founding.Founding;
-import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
+import sh.crit.e2d.brain.internal.founding.Bootstrap;
+import sh.crit.e2d.brain.internal.founding.BootstrapFromBackup;
 import sh.crit.e2d.brain.internal.healing.Healing;
 import sh.crit.e2d.brain.internal.healing.UselessMember;
 import sh.crit.e2d.brain.internal.recovery.AddressChange;
@@ -107,12 +107,12 @@ final class Joining {
 
   private static Decision asMember(RuleContext context, ClusterReading cluster, Member listed) {
     Optional<Ballot> late =
-        lateFounding(context, listed).filter(b -> !FoundingFromBackup.isOutOfReach(context, b));
+        lateBootstrap(context, listed).filter(b -> !BootstrapFromBackup.isOutOfReach(context, b));
     if (late.isPresent()) {
-      return FoundingFromBackup.carryOut(
+      return BootstrapFromBackup.carryOut(
           context,
           new DecisionBuilder(
-              context, FoundingFromBackup.situation(context, late.get().restores())),
+              context, BootstrapFromBackup.situation(context, late.get().restores())),
           "the cluster that this node agreed to bootstrap has started without it",
           late.get());
     }
@@ -127,15 +127,15 @@ final class Joining {
   }
 
   /**
-   * A founder whose etcd never ran may still start as the agreed member. If it cannot get the
-   * backup, it joins like any other node, because the cluster has all of its content.
+   * An initial member whose etcd never ran may still start as the agreed member. If it cannot get
+   * the backup, it joins like any other node, because the cluster has all of its content.
    */
-  private static Optional<Ballot> lateFounding(RuleContext context, Member listed) {
-    boolean outlived = context.state().founding().committed() || context.state().removedBy() != 0;
+  private static Optional<Ballot> lateBootstrap(RuleContext context, Member listed) {
+    boolean outlived = context.state().bootstrap().committed() || context.state().removedBy() != 0;
     if (listed.started() || listed.learner() || outlived) {
       return Optional.empty();
     }
-    return context.state().founding().current().filter(b -> Founding.agreed(context, b));
+    return context.state().bootstrap().current().filter(b -> Bootstrap.agreed(context, b));
   }
 
   /**
@@ -244,9 +244,11 @@ final class Joining {
   /**
    * etcd requires every member to be listed by name, so one that never started gets a unique name.
    */
-  private static List<Ballot.Founder> initialCluster(RuleContext context, ClusterReading cluster) {
+  private static List<Ballot.InitialMember> initialCluster(
+      RuleContext context, ClusterReading cluster) {
     return cluster.members().stream()
-        .flatMap(m -> m.peerUrls().stream().map(url -> new Ballot.Founder(nameOf(context, m), url)))
+        .flatMap(m ->
+            m.peerUrls().stream().map(url -> new Ballot.InitialMember(nameOf(context, m), url)))
         .toList();
   }
 

@@ -10,7 +10,7 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.DuplicateMembers;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.StoreOwners;
-import sh.crit.e2d.brain.internal.founding.Founding;
+import sh.crit.e2d.brain.internal.founding.Bootstrap;
 import sh.crit.e2d.brain.internal.recovery.AddressChange;
 import sh.crit.e2d.brain.internal.recovery.DataMembers;
 import sh.crit.e2d.brain.internal.recovery.DivergedClusters;
@@ -36,8 +36,8 @@ final class StoppedMemberRules {
   private StoppedMemberRules() {}
 
   static Decision decide(RuleContext context) {
-    if (Founding.neverTookPart(context.data())) {
-      return new DecisionBuilder(context, Situation.FOUND_TOGETHER)
+    if (Bootstrap.neverTookPart(context.data())) {
+      return new DecisionBuilder(context, Situation.BOOTSTRAP_TOGETHER)
           .step(
               NodeStatus.JOINING,
               "etcd was stopped before it wrote the first entry of its log; the data is unusable",

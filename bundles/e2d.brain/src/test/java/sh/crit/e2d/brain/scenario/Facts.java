@@ -30,11 +30,11 @@ import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
@@ -124,7 +124,7 @@ final class Facts {
             new NodeState(
                 name,
                 stance,
-                new FoundingRecord(votes, committed),
+                new BootstrapRecord(votes, committed),
                 heldData,
                 removedBy,
                 false,
@@ -349,7 +349,7 @@ final class Facts {
           case "joining" -> memory.withJoining(OptionalLong.of(Terms.id(words)));
           case "failures" ->
               memory.withFailures(words.number("failures"), memory.retries().notBeforeNanos());
-          case "had-data" -> memory.withPast(true, memory.foundedHere());
+          case "had-data" -> memory.withPast(true, memory.bootstrappedHere());
           case "absent" ->
               memory.withMemberFailures(absent(Terms.id(words), before(Terms.ago(words))));
           case "learning" ->
@@ -428,7 +428,7 @@ final class Facts {
         m.joining(),
         m.retries(),
         m.hadData(),
-        m.foundedHere(),
+        m.bootstrappedHere(),
         new MemberFailures(
             m.memberFailures().absentSince(),
             m.memberFailures().learnerSince(),

@@ -8,8 +8,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -106,7 +106,7 @@ final class Peers {
         "",
         etcd,
         data,
-        new FoundingRecord(votes, committed),
+        new BootstrapRecord(votes, committed),
         recovery,
         recoveries,
         stance,

@@ -96,8 +96,8 @@ final class Steps {
         + (ballot.time() != 0 ? " timed" : "");
   }
 
-  private static String names(List<Ballot.Founder> founders) {
-    return founders.stream()
+  private static String names(List<Ballot.InitialMember> initialMembers) {
+    return initialMembers.stream()
         .map(
             f -> f.name().equals(node(f.peerUrl())) ? f.name() : f.name() + "@" + node(f.peerUrl()))
         .collect(Collectors.joining(","));

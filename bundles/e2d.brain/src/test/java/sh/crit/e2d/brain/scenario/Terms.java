@@ -101,8 +101,9 @@ final class Terms {
   }
 
   /**
-   * {@code name[@node][#id][~][?]}: {@code ~} for a learner, {@code ?} for a founder that never
-   * started (etcd lists it with its name), {@code ??} for one that was added and never started.
+   * {@code name[@node][#id][~][?]}: {@code ~} for a learner, {@code ?} for an initial member that
+   * never started (etcd lists it with its name), {@code ??} for one that was added and never
+   * started.
    */
   static Member member(Words words, String word) {
     Matcher matcher = SEAT.matcher(word);
@@ -134,14 +135,15 @@ final class Terms {
     }
     String token = "e2d-i" + node(words, head[1]) + "-" + head[0];
     words.expect("of");
-    List<Ballot.Founder> founders =
+    List<Ballot.InitialMember> initialMembers =
         Arrays.stream(words.take("founders, comma-separated").split(","))
             .map(f -> member(words, f))
-            .map(m -> new Ballot.Founder(m.name(), m.peerUrls().get(0)))
+            .map(m -> new Ballot.InitialMember(m.name(), m.peerUrls().get(0)))
             .toList();
     String backup = words.accept("with") ? words.take("a backup") : "";
     long time = words.accept("timed") ? WALL : 0;
-    return new Ballot(Long.parseLong(head[0]), token, founders, backup, 0, time, RestoreTerms.NONE);
+    return new Ballot(
+        Long.parseLong(head[0]), token, initialMembers, backup, 0, time, RestoreTerms.NONE);
   }
 
   /** The backups that a node can read. */

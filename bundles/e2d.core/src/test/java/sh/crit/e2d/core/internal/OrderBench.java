@@ -33,10 +33,10 @@ import sh.crit.e2d.core.internal.operation.restart.PodSetReader;
 import sh.crit.e2d.core.internal.service.ApplianceService;
 import sh.crit.e2d.core.internal.state.FileOwnerMemory;
 import sh.crit.e2d.core.internal.state.StateStore;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
@@ -192,7 +192,7 @@ public final class OrderBench {
                 "",
                 runs,
                 data,
-                FoundingRecord.NONE,
+                BootstrapRecord.NONE,
                 Optional.empty(),
                 List.of(),
                 stance,

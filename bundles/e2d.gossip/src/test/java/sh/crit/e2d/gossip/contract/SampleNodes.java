@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.UUID;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -30,7 +30,7 @@ public final class SampleNodes {
         "",
         false,
         DataDescriptor.absent(),
-        FoundingRecord.NONE,
+        BootstrapRecord.NONE,
         Optional.empty(),
         List.of(),
         Optional.of(Stance.ACTIVE),

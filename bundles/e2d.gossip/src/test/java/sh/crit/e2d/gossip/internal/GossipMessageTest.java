@@ -18,8 +18,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -54,12 +54,12 @@ class GossipMessageTest {
               9_007_199_254_740_993L,
               List.of(new Member(-1, "a", List.of("https://10.0.2.15:2380"), List.of("u"), false)),
               ""),
-          new FoundingRecord(
+          new BootstrapRecord(
               List.of(
                   new Ballot(
                       2,
                       "t",
-                      List.of(new Ballot.Founder("a", "u")),
+                      List.of(new Ballot.InitialMember("a", "u")),
                       "b0",
                       0,
                       0,

@@ -3,23 +3,23 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * A proposal to found a cluster with exactly these founders. Two ballots are equal if all fields
- * are.
+ * A proposal to bootstrap a cluster with exactly these initial members. Two ballots are equal if
+ * all fields are.
  *
  * @param number grows with each proposal; a node never votes for a lower number than before
  * @param token unique to the proposal; becomes etcd's initial cluster token
  * @param founders the agreed members, sorted by peer URL
- * @param backup the id of the backup that every founder restores before it starts; empty to start
- *     without data. With the same store and id all founders get the same content
+ * @param backup the id of the backup that every initial member restores before it starts; empty to
+ *     start without data. With the same store and id all initial members get the same content
  * @param instead the cluster that the backup replaces by order of the operator; 0 for none
  * @param time when it was proposed, in milliseconds since 1970. Leases in a backup have expired by
- *     this time, and all founders must agree which ones. 0 if no lease may expire
+ *     this time, and all initial members must agree which ones. 0 if no lease may expire
  * @param terms all else that shapes the restored database
  */
 public record Ballot(
     long number,
     String token,
-    List<Founder> founders,
+    List<InitialMember> founders,
     String backup,
     long instead,
     long time,
@@ -33,7 +33,7 @@ public record Ballot(
    * @param name the etcd member name
    * @param peerUrl the advertised peer URL
    */
-  public record Founder(String name, String peerUrl) {}
+  public record InitialMember(String name, String peerUrl) {}
 
   /** Ballots that builds before 1.0.0 have saved have no backup, or no terms. */
   public Ballot {
@@ -48,8 +48,8 @@ public record Ballot(
   }
 
   /**
-   * Whether another node's promise is for this ballot. Terms count only if they bind all founders,
-   * because a promise that a build before 1.0.0 has saved has none.
+   * Whether another node's promise is for this ballot. Terms count only if they bind all initial
+   * members, because a promise that a build before 1.0.0 has saved has none.
    */
   public boolean isSame(Ballot other) {
     return (terms.bindAll() || other.terms.bindAll())
@@ -59,17 +59,17 @@ public record Ballot(
 
   /** The token as people may see it. */
   public String name() {
-    return FoundingNames.withoutClusterToken(token);
+    return BootstrapNames.withoutClusterToken(token);
   }
 
-  /** Whether the founders start with a backup. */
+  /** Whether the initial members start with a backup. */
   public boolean restores() {
     return !backup.isEmpty();
   }
 
   /**
-   * How many of these founders are also in the other ballot. They are compared by name, because
-   * votes belong to the name and not to the address.
+   * How many of these initial members are also in the other ballot. They are compared by name,
+   * because votes belong to the name and not to the address.
    */
   public long overlap(Ballot other) {
     return founders.stream().filter(f -> other.names(f.name())).count();

@@ -24,7 +24,7 @@ public record EtcdExit(Reason reason, int exitCode, String detail) {
     PERMISSION,
     /** A peer belongs to another cluster. */
     CLUSTER_MISMATCH,
-    /** It was started to found a cluster in which this member was already started before. */
+    /** It was started to bootstrap a cluster in which this member was already started before. */
     ALREADY_BOOTSTRAPPED,
     /** It rejects its flags. */
     BAD_FLAGS,

@@ -6,8 +6,8 @@ import java.util.List;
  * A member of an etcd cluster as etcd lists it.
  *
  * @param id etcd's member id
- * @param name empty until an added member has started for the first time; founders have their name
- *     from the beginning
+ * @param name empty until an added member has started for the first time; initial members have
+ *     their name from the beginning
  * @param peerUrls at least one
  * @param clientUrls empty until the member has started for the first time
  * @param learner whether it is a learner, without a vote
@@ -34,8 +34,8 @@ public record Member(
   }
 
   /**
-   * Whether the member was ever started. Its name does not show this, because founders have a name
-   * before they are started.
+   * Whether the member was ever started. Its name does not show this, because initial members have
+   * a name before they are started.
    */
   public boolean started() {
     return !clientUrls.isEmpty();

@@ -19,13 +19,13 @@ import sh.crit.e2d.api.model.Stance;
  * @param reason why, one line
  * @param etcdRunning whether its etcd process is alive
  * @param data what its data directory holds
- * @param founding its votes for founding a cluster
+ * @param founding its votes for bootstrapping a cluster
  * @param recovery its vote for the recovery of a cluster that has lost its majority
  * @param recoveries the recoveries that its data includes
  * @param stance the state that its operator has set
  * @param rewind an order to restore the running cluster from a backup
  * @param letGoBy the cluster that has removed it, while it has no new data. Until then it neither
- *     founds nor restores another cluster. 0 for none
+ *     bootstraps nor restores another cluster. 0 for none
  * @param backup the backups that it can read; empty while its etcd is running
  * @param vitals what it has measured; empty if that cannot be read
  * @param machine what it knows of machines
@@ -43,7 +43,7 @@ public record NodeInfo(
     String reason,
     boolean etcdRunning,
     DataDescriptor data,
-    FoundingRecord founding,
+    BootstrapRecord founding,
     Optional<RecoveryBallot> recovery,
     List<RecoveryRecord> recoveries,
     Optional<Stance> stance,
@@ -55,7 +55,7 @@ public record NodeInfo(
     Optional<OwnerInfo> owner) {
   /** Absent fields are left out of a message, and nodes before 1.1.0 do not know all of them. */
   public NodeInfo {
-    reason = reason == null ? null : FoundingNames.withoutClusterToken(reason);
+    reason = reason == null ? null : BootstrapNames.withoutClusterToken(reason);
     recovery = recovery == null ? Optional.empty() : recovery;
     recoveries = recoveries == null ? List.of() : List.copyOf(recoveries);
     stance = stance == null ? Optional.empty() : stance;

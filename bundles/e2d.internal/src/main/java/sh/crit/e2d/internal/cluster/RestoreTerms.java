@@ -2,14 +2,14 @@ package sh.crit.e2d.internal.cluster;
 
 /**
  * What shapes a restored database besides its backup. It is decided once, for a {@link Ballot}, so
- * that all founders get the same database whatever each of them knows.
+ * that all initial members get the same database whatever each of them knows.
  *
  * @param replay how recorded changes are applied
  * @param revision the revision of the restored cluster; 0 in a proposal without terms, and in a
- *     promise that 1.1.0 or older has saved when a founder did not know the question for terms.
- *     Revision and age then follow from the ballot's time
- * @param ageMillis for how long time has gone on for the leases; {@link #DERIVED} if each founder
- *     derives that from the ballot's time
+ *     promise that 1.1.0 or older has saved when an initial member did not know the question for
+ *     terms. Revision and age then follow from the ballot's time
+ * @param ageMillis for how long time has gone on for the leases; {@link #DERIVED} if each initial
+ *     member derives that from the ballot's time
  * @param leases the SHA-256 of what is known of single leases; empty if nothing is
  * @param index the Raft index at which the cluster begins; 0 in such a promise, and in a state file
  *     of schema 3. Leases are not restored strictly then
@@ -43,7 +43,7 @@ public record RestoreTerms(
     return new RestoreTerms(replay, revision, ageMillis, leases, revision, agreedLogin);
   }
 
-  /** Whether the terms are decided, so that every founder must promise the same ones. */
+  /** Whether the terms are decided, so that every initial member must promise the same ones. */
   public boolean bindAll() {
     return revision != 0;
   }

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 
 /**
  * The files of a node. All are below the configured data directory, so that several nodes can run
- * on one machine, and a data directory always includes its node's name and founding votes.
+ * on one machine, and a data directory always includes its node's name and bootstrap votes.
  *
  * <pre>
  * dataDir/member/         etcd's data
@@ -68,7 +68,7 @@ public record NodeFiles(Path dataDir) {
     return dataDir.resolve("e2d");
   }
 
-  /** The node's name and founding votes. */
+  /** The node's name and bootstrap votes. */
   public Path state() {
     return home().resolve("state.json");
   }
@@ -253,12 +253,12 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("restore.db");
   }
 
-  /** What the founders of a restore have agreed on about leases; may be lost. */
+  /** What the initial members of a restore have agreed on about leases; may be lost. */
   public Path restoreLeases() {
     return home().resolve("restore.leases");
   }
 
-  /** The nodes' user in etcd that the founders of a restore have agreed on; may be lost. */
+  /** The nodes' user in etcd that the initial members of a restore have agreed on; may be lost. */
   public Path restoreLogin() {
     return home().resolve("restore.login");
   }

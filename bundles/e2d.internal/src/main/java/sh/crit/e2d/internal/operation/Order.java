@@ -117,7 +117,7 @@ public record Order(Kind kind, String subject, String confirmation, boolean with
      * one after the other.
      */
     DEFRAG(false, true),
-    /** A node that waits because its data is lost founds a new, empty cluster. */
+    /** A node that waits because its data is lost bootstraps a new, empty cluster. */
     BOOTSTRAP(true, false),
     /** The cluster continues with this node's data only; the subject must be this node. */
     RECOVER(true, true),

@@ -306,7 +306,7 @@ public final class OwnerProtocol {
     }
   }
 
-  /** A founder without data knows its cluster only by the machines in the claim. */
+  /** An initial member without data knows its cluster only by the machines in the claim. */
   private static RestoreTrace trace(OwnerRule rule, History history) {
     if (rule.machines().areGone()) {
       return RestoreTrace.NONE;

@@ -19,7 +19,7 @@ public interface Standbys {
    */
   String FOLLOWED = Ballot.FOLLOWED;
 
-  /** Whether a cluster that is founded with this backup is a standby. */
+  /** Whether a cluster that is bootstrapped with this backup is a standby. */
   static boolean isFollowed(String backup) {
     return backup.startsWith(FOLLOWED);
   }

@@ -35,7 +35,7 @@ import sh.crit.e2d.spi.command.Call;
 /**
  * {@code restore --bundle}: sets an empty machine up, so that its node restores the cluster at its
  * start. Nothing is written before the whole bundle is authenticated, and the configuration comes
- * last, because a node that has it without its backup could found an empty cluster.
+ * last, because a node that has it without its backup could bootstrap an empty cluster.
  */
 final class BundleRestore {
   private static final String VARIABLE = "E2D_BUNDLE_PASSPHRASE";
@@ -259,7 +259,8 @@ final class BundleRestore {
   }
 
   /**
-   * A store that turns out to be empty then makes the node wait, and not found an empty cluster.
+   * A store that turns out to be empty then makes the node wait, and not bootstrap an empty
+   * cluster.
    */
   private static void rememberBackups(NewFiles files, Plan plan) throws IOException {
     Path seen = new NodeFiles(plan.place().dataDir()).seenBackups();

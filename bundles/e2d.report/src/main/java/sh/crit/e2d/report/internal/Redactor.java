@@ -57,8 +57,8 @@ final class Redactor {
       Pattern.compile(
           "(?<!\\p{Alnum})(?=\\p{Alpha}*+\\d)(?=\\d*+\\p{Alpha})(?!\\d{8}T)\\p{Alnum}{20,}");
 
-  /** The name of a founding begins with the token that its cluster had then. */
-  private static final Pattern FOUNDING =
+  /** The name of a bootstrap begins with the token that its cluster had then. */
+  private static final Pattern BOOTSTRAP =
       Pattern.compile("(?<![^\\s\"])[^\\s\"]+(?=-\\p{XDigit}{8}-[\\p{XDigit}-]{27}-\\d)");
 
   /** What looks like a path may be a key, or a part of a store's URL. */
@@ -95,7 +95,7 @@ final class Redactor {
     }
     rest = apply(FOREIGN_WORDS, secrets.hide(apply(URLS, rest)));
     rest = TOKEN.matcher(rest).replaceAll(HIDDEN);
-    rest = FOUNDING.matcher(rest).replaceAll(HIDDEN);
+    rest = BOOTSTRAP.matcher(rest).replaceAll(HIDDEN);
     return PATH.matcher(rest).replaceAll(path -> isOpen(path.group()) ? "$0" : HIDDEN);
   }
 

@@ -7,7 +7,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Answer;
 /**
  * The cause of a failure of {@link DiscoveryProvider#discover} that has found some peers all the
  * same, as when one zone does not answer. A node contacts them and may join their cluster. For all
- * else the search has failed, so that no cluster is founded or recovered on it.
+ * else the search has failed, so that no cluster is bootstrapped or recovered on it.
  */
 public final class PartialAnswer extends Exception {
   private static final long serialVersionUID = 1L;

@@ -111,14 +111,14 @@ class RecoveredPrimaryTest {
   }
 
   @Test
-  void waitsIfAnEarlierReleaseHasFoundedIt() {
+  void waitsIfAnEarlierReleaseHasBootstrappedIt() {
     forgetTheTermAsAnEarlierRelease();
     recover();
     assertWaits();
   }
 
   @Test
-  void healsAGapIfAnEarlierReleaseHasFoundedItAfterARecovery() {
+  void healsAGapIfAnEarlierReleaseHasBootstrappedItAfterARecovery() {
     forgetTheTermAsAnEarlierRelease();
     jump(RestoreTime.TERM_BUMP, 100);
     assertStartedOver(first);

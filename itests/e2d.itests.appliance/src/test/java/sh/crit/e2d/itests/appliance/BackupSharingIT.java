@@ -19,8 +19,8 @@ import org.osgi.framework.BundleContext;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
@@ -89,9 +89,9 @@ class BackupSharingIT {
   }
 
   private static NodeInfo claiming(String backup, HostPort gossip) {
-    Ballot.Founder self = new Ballot.Founder("stranger", "http://" + gossip);
-    FoundingRecord promise =
-        new FoundingRecord(
+    Ballot.InitialMember self = new Ballot.InitialMember("stranger", "http://" + gossip);
+    BootstrapRecord promise =
+        new BootstrapRecord(
             List.of(new Ballot(1, "token", List.of(self), backup, 0, 0, RestoreTerms.NONE)), false);
     return new NodeInfo(
         self.name(),

@@ -60,7 +60,7 @@ class CompanionIT {
   @Test
   void anotherCompanionGoesOnWithoutAGapWhenTheRecordersMachineIsLost() throws Exception {
     List<RealEtcd> members = Stream.of("m1", "m2", "m3").map(this::etcd).toList();
-    String all = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String all = members.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     members.forEach(member -> member.start("new", all));
     members.forEach(RealEtcd::awaitSettled);
     Node first = companion("c1", members.get(0), true);
@@ -178,7 +178,7 @@ class CompanionIT {
   @Test
   void usersAndMembersAreFollowedWithoutTheConfiguredMember() throws Exception {
     List<RealEtcd> members = Stream.of("m1", "m2", "m3").map(this::etcd).toList();
-    String all = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String all = members.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     members.forEach(member -> member.start("new", all));
     members.forEach(RealEtcd::awaitSettled);
     RealEtcd lost = members.get(0);
@@ -273,7 +273,7 @@ class CompanionIT {
         file.toString(),
         "--data-dir=" + etcd.dataDir,
         "--name=" + etcd.name,
-        "--initial-cluster=" + etcd.founder(),
+        "--initial-cluster=" + etcd.initialMember(),
         "--initial-cluster-token=another",
         "--initial-advertise-peer-urls=" + etcd.peerUrl);
     return etcd.foundAlone().awaitSettled();

@@ -76,16 +76,16 @@ class MainJobsIT {
    * One cluster goes through all three jobs, because starting appliances costs most of the time.
    */
   @Test
-  void aClusterIsFoundedAndOutlivesOneMachineAndThenAll() throws Exception {
+  void aClusterIsBootstrappedAndOutlivesOneMachineAndThenAll() throws Exception {
     ThreeNodes.HOSTS.forEach(this::add);
     configureCluster();
     nodes.forEach(Node::run);
-    String founded = awaitWhole();
+    String bootstrapped = awaitWhole();
     writeToEach("after the founding");
     assertEachHasAllWrites();
 
     replaceTheLeadersMachine();
-    assertEquals(founded, awaitWhole());
+    assertEquals(bootstrapped, awaitWhole());
     writeToEach("after the replacement");
     assertEachHasAllWrites();
 
@@ -95,7 +95,7 @@ class MainJobsIT {
       node.wipe();
       node.run();
     }
-    assertNotEquals(founded, awaitWhole());
+    assertNotEquals(bootstrapped, awaitWhole());
     writeToEach("after the restore");
     assertEachHasAllWrites();
   }
@@ -131,7 +131,7 @@ class MainJobsIT {
           file,
           "--data-dir=" + etcd.dataDir,
           "--name=" + etcd.name,
-          "--initial-cluster=" + etcd.founder(),
+          "--initial-cluster=" + etcd.initialMember(),
           "--initial-advertise-peer-urls=" + etcd.peerUrl);
       etcd.foundAlone().awaitServing();
       write(etcd.clientUrl, "after the restore");

@@ -229,7 +229,7 @@ class OneNodeIT {
 
   @Test
   @Order(7)
-  void waitsForMissingDataInsteadOfFoundingAnEmptyCluster() throws IOException {
+  void waitsForMissingDataInsteadOfBootstrapAnEmptyCluster() throws IOException {
     JsonObject first = node.awaitServing(1);
     assertEquals(0, node.stop().exit());
     Path elsewhere = dir.resolve("elsewhere");

@@ -30,7 +30,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * A cluster and its store are destroyed, and a recovery bundle brings it back at other addresses.
- * It has one member before and three afterwards: founding three twice would double the time.
+ * It has one member before and three afterwards: bootstrap three twice would double the time.
  */
 @Tag("long")
 @Seats(Seats.CLUSTER)

@@ -39,8 +39,8 @@ import sh.crit.e2d.testkit.room.Seats;
 /**
  * Three nodes that lost everything come back from the newest backup, by themselves; {@link
  * LostDiskIT} and {@link ForeignBackupIT} do so with each store and form. What one case restores is
- * what the next one loses, and each case gives a new store while the nodes run: to found a cluster
- * for each would take longer than all.
+ * what the next one loses, and each case gives a new store while the nodes run: to bootstrap a
+ * cluster for each would take longer than all.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -76,7 +76,7 @@ class RestoreIT {
     ready(store.toUri().toString(), form);
   }
 
-  /** Founds a new cluster if the previous test has failed. */
+  /** Bootstraps a new cluster if the previous test has failed. */
   private void ready(String folder, String form) throws Exception {
     String name = "etcd.snapshot." + cases++;
     settings =

@@ -94,11 +94,12 @@ final class ThreeNodes implements AutoCloseable {
    * says.
    */
   void takeOver() throws IOException, InterruptedException {
-    String founders = nodes.stream().map(n -> byHand(n) + "=" + n.peerUrl()).collect(joining(","));
+    String initialMembers =
+        nodes.stream().map(n -> byHand(n) + "=" + n.peerUrl()).collect(joining(","));
     List<Process> etcds = new ArrayList<>();
     try {
       for (Node node : nodes) {
-        etcds.add(startByHand(node, founders));
+        etcds.add(startByHand(node, initialMembers));
       }
       await("the cluster that exists")
           .until(() -> nodes.get(0).etcdctl("put", "kept", "through all changes").exit() == 0);
@@ -120,13 +121,13 @@ final class ThreeNodes implements AutoCloseable {
     return "by-hand-" + nodes.indexOf(node);
   }
 
-  private Process startByHand(Node node, String founders) {
+  private Process startByHand(Node node, String initialMembers) {
     return Commands.start(
         List.of(
             Distribution.etcd("etcd"),
             "--name=" + byHand(node),
             "--data-dir=" + node.dataDir(),
-            "--initial-cluster=" + founders,
+            "--initial-cluster=" + initialMembers,
             "--listen-peer-urls=" + node.peerUrl(),
             "--initial-advertise-peer-urls=" + node.peerUrl(),
             "--listen-client-urls=" + node.clientUrl(),

@@ -156,7 +156,7 @@ class ThreeNodesIT {
     return status.get("reason").getAsString();
   }
 
-  /** Others that were started meanwhile have founded nothing, and are spares from then on. */
+  /** Others that were started meanwhile have bootstrapped nothing, and are spares from then on. */
   @Test
   @Order(4)
   void everythingStoppedAndStartedIsTheSameClusterWithAllDataAndNames() {

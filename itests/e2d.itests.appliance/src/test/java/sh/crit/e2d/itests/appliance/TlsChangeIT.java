@@ -42,8 +42,8 @@ import sh.crit.e2d.testkit.net.TestPki;
 import sh.crit.e2d.testkit.room.Seats;
 
 /**
- * A cluster that was founded without certificates changes to mutual TLS while clients write. One
- * node gets issued certificates, and the others only have the CA.
+ * A cluster that was bootstrapped without certificates changes to mutual TLS while clients write.
+ * One node gets issued certificates, and the others only have the CA.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

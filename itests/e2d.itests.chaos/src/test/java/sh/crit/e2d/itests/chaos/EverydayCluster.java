@@ -61,8 +61,8 @@ final class EverydayCluster {
   }
 
   /**
-   * One clone is made when the template has only been started, the others when it has founded a
-   * cluster of one, as it does with the configuration of the packages.
+   * One clone is made when the template has only been started, the others when it has bootstrapped
+   * a cluster of one, as it does with the configuration of the packages.
    *
    * @return the name of its node
    */

@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 /** Decision makers with typical mistakes, which the simulator must detect. */
 enum BrokenBrains implements DecisionMaker {
-  /** Founds its own cluster after a while, without an agreement. */
+  /** Bootstraps its own cluster after a while, without an agreement. */
   FOUNDS_ALONE(1, "two clusters") {
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
@@ -33,7 +33,7 @@ enum BrokenBrains implements DecisionMaker {
           new Ballot(
               1,
               "own-" + seen.self().instance(),
-              List.of(seen.self().founder()),
+              List.of(seen.self().initialMember()),
               "",
               0,
               0,
@@ -54,7 +54,13 @@ enum BrokenBrains implements DecisionMaker {
       String token = "own-" + seen.self().instance();
       Ballot own =
           new Ballot(
-              1, token, List.of(seen.self().founder()), backup.get(), 0, 0, RestoreTerms.NONE);
+              1,
+              token,
+              List.of(seen.self().initialMember()),
+              backup.get(),
+              0,
+              0,
+              RestoreTerms.NONE);
       boolean ready = right.memory().restoreProgress().prepared().equals(token);
       return Optional.of(ready ? new Step.Found(own) : new Step.Prepare(own));
     }
@@ -73,7 +79,7 @@ enum BrokenBrains implements DecisionMaker {
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
       Optional<Ballot> old =
-          seen.state().founding().current().filter(b -> seen.state().founding().committed());
+          seen.state().bootstrap().current().filter(b -> seen.state().bootstrap().committed());
       return isEmpty(seen) && old.isPresent() ? old.map(Step.Found::new) : right.step();
     }
   },

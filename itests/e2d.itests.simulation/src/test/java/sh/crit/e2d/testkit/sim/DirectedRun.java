@@ -12,7 +12,8 @@ import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
 /**
- * A founded cluster in which a test causes each fault itself. All invariants are checked meanwhile.
+ * A bootstrapped cluster in which a test causes each fault itself. All invariants are checked
+ * meanwhile.
  */
 final class DirectedRun {
   private static final long SECOND = 1_000_000_000L;

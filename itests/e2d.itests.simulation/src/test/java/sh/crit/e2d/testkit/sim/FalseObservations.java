@@ -7,9 +7,9 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Vitals;
@@ -18,17 +18,17 @@ import sh.crit.e2d.internal.cluster.Vitals;
 final class FalseObservations {
   private FalseObservations() {}
 
-  /** As if this node had never committed itself to a founding. */
+  /** As if this node had never committed itself to a bootstrap. */
   static Observation uncommitted(Observation seen) {
-    FoundingRecord founding = new FoundingRecord(seen.state().founding().votes(), false);
-    return with(seen, seen.peers().sightings(), founding, seen.backup());
+    BootstrapRecord bootstrap = new BootstrapRecord(seen.state().bootstrap().votes(), false);
+    return with(seen, seen.peers().sightings(), bootstrap, seen.backup());
   }
 
   /** As if no store for backups were configured. */
   static Observation withoutStore(Observation seen) {
     Fact<BackupState> nowhere =
         new Fact.Known<>(BackupState.NOT_CONFIGURED, "nowhere", seen.backup().atNanos());
-    return with(seen, seen.peers().sightings(), seen.state().founding(), nowhere);
+    return with(seen, seen.peers().sightings(), seen.state().bootstrap(), nowhere);
   }
 
   /** As if the oldest backup were the newest. */
@@ -37,7 +37,7 @@ final class FalseObservations {
     return with(
         seen,
         seen.peers().sightings().stream().map(FalseObservations::oldestFirst).toList(),
-        seen.state().founding(),
+        seen.state().bootstrap(),
         own.value()
             .<Fact<BackupState>>map(
                 b -> new Fact.Known<>(oldestFirst(b), own.source(), own.atNanos()))
@@ -107,7 +107,7 @@ final class FalseObservations {
   private static Observation with(
       Observation seen,
       List<PeerSighting> sightings,
-      FoundingRecord founding,
+      BootstrapRecord bootstrap,
       Fact<BackupState> backup) {
     NodeState state = seen.state();
     return new Observation(
@@ -116,7 +116,7 @@ final class FalseObservations {
         new NodeState(
             state.name(),
             state.stance(),
-            founding,
+            bootstrap,
             state.heldData(),
             state.removedBy(),
             state.startEmpty(),

@@ -150,7 +150,7 @@ class HealingSimTest {
 
   /** In this schedule all etcds hang before any has told its node who the members are. */
   @Test
-  void foundersThatAllHangBreakNoInvariant() {
+  void initialMembersThatAllHangBreakNoInvariant() {
     assertEquals(
         Optional.empty(), Shrinker.play(FaultSchedule.sick(Plan.of(607, 3)), Variant.REAL));
   }

@@ -59,9 +59,9 @@ class TwoSitesSimTest {
     assertEquals(TwoSites.End.ONE_CLUSTER, new TwoSites(524, Variant.REAL).run());
   }
 
-  /** One founder has begun when its site loses its power, and the other site restores. */
+  /** One initial member has begun when its site loses its power, and the other site restores. */
   @Test
-  void theOtherFoundersOfAReplacedClusterDoNotStartIt() {
+  void theOtherInitialMembersOfAReplacedClusterDoNotStartIt() {
     assertDoesNotThrow(() -> new TwoSites(130, Variant.REAL).run());
   }
 

@@ -28,9 +28,9 @@ final class ClusterHistory {
     return id;
   }
 
-  void begin(RaftMembership founders) {
+  void begin(RaftMembership initialMembers) {
     if (committed.isEmpty()) {
-      membership = founders;
+      membership = initialMembers;
     }
   }
 
@@ -69,7 +69,7 @@ final class ClusterHistory {
   void recover(MemberData survivor) {
     dropped |= acknowledged.removeIf(i -> !survivor.holds(i, committed.get(i - 1)));
     committed.clear();
-    membership = survivor.founders().orElse(membership);
+    membership = survivor.initialMembers().orElse(membership);
     for (RaftEntry entry : survivor.entries()) {
       committed.add(entry);
       membership = membership.apply(entry.change());

@@ -47,7 +47,7 @@ final class FinalChecks {
     sim.invariants()
         .require(
             7,
-            !isPromised() || foundingInterrupted(),
+            !isPromised() || bootstrapInterrupted(),
             "the cluster did not become complete: %s",
             goal().orElse(""));
     sim.machines().forEach(this::requireWord);
@@ -68,14 +68,14 @@ final class FinalChecks {
 
   /**
    * Whether only an operator can resolve the situation, which must stay rare. There are four cases.
-   * A founder lost its power after it had committed itself and before etcd had written anything:
-   * this looks like lost data, so nobody may found again. Or one founder has begun while others,
-   * who had agreed, had already promised themselves to another founding: both sides wait for each
-   * other, or the others go on without it. Or discovery omitted founders, so that two clusters were
-   * founded: their IDs are refused. Or {@linkplain #isLostBeyondRecognition a voter is lost} whose
-   * machine nobody knows any more.
+   * An initial member lost its power after it had committed itself and before etcd had written
+   * anything: this looks like lost data, so nobody may bootstrap again. Or one initial member has
+   * begun while others, who had agreed, had already promised themselves to another bootstrap: both
+   * sides wait for each other, or the others go on without it. Or discovery omitted initial
+   * members, so that two clusters were bootstrapped: their IDs are refused. Or {@linkplain
+   * #isLostBeyondRecognition a voter is lost} whose machine nobody knows any more.
    */
-  private boolean foundingInterrupted() {
+  private boolean bootstrapInterrupted() {
     boolean noCluster =
         sim.invariants().clusters().values().stream().noneMatch(ClusterHistory::led);
     boolean committed = sim.machines().stream().anyMatch(Machine::committedWithoutData);
@@ -88,7 +88,7 @@ final class FinalChecks {
     boolean forgotten = sim.plan().forgetful() && (noCluster || ids > 1);
     return forgotten
         || (noCluster && committed)
-        || isHalfFounded()
+        || isHalfBootstrapped()
         || isLastChangeUnknown()
         || isLostBeyondRecognition()
         || isCopied()
@@ -108,7 +108,7 @@ final class FinalChecks {
     return members.stream().distinct().count() < members.size();
   }
 
-  private boolean isHalfFounded() {
+  private boolean isHalfBootstrapped() {
     boolean begun =
         sim.machines().stream()
             .flatMap(m -> m.host().disk().data().stream())
@@ -183,7 +183,7 @@ final class FinalChecks {
         sim.invariants().clusters().values().stream().mapToInt(ClusterHistory::acknowledged).sum();
     return new Simulation.Outcome(
         goal,
-        !goal && foundingInterrupted(),
+        !goal && bootstrapInterrupted(),
         acknowledged,
         faults,
         sim.healing().cures(),
@@ -281,7 +281,7 @@ final class FinalChecks {
                   .append("; refuses ")
                   .append(s.decision().refused())
                   .append("; promises ")
-                  .append(s.seen().state().founding()));
+                  .append(s.seen().state().bootstrap()));
       m.host().disk().data().ifPresent(d -> text.append("; data ").append(d.describe()));
       text.append(m.host().server().isPresent() ? "; etcd runs\n" : "; no etcd\n");
     }

@@ -7,7 +7,8 @@ import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.model.CloudMachine;
 
 /**
- * One life of a group of machines: it founds a cluster, goes through a story, and must be whole.
+ * One life of a group of machines: it bootstraps a cluster, goes through a story, and must be
+ * whole.
  */
 final class GroupSimulation {
   private static final long SECOND = 1_000_000_000L;

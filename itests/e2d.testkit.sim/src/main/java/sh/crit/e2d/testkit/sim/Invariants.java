@@ -74,12 +74,12 @@ final class Invariants implements EtcdListener {
 
   @Override
   public void created(int node, MemberData data) {
-    data.founders().ifPresent(record(data)::begin);
+    data.initialMembers().ifPresent(record(data)::begin);
     ClusterHistory cluster = record(data);
     require(
         3,
         cluster.led()
-            || data.founders().isEmpty()
+            || data.initialMembers().isEmpty()
             || data.restored()
             || consent.isEmptyWanted()
             || !store.holds(),
@@ -348,7 +348,7 @@ final class Invariants implements EtcdListener {
     for (ClusterHistory cluster : clusters.values()) {
       if (cluster.led()) {
         any = true;
-        // A founder that was killed before its first entry has nothing to start from.
+        // An initial member that was killed before its first entry has nothing to start from.
         long going =
             hosts.get().stream()
                 .flatMap(

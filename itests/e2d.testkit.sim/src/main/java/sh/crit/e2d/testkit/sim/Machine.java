@@ -156,7 +156,7 @@ final class Machine {
     return Optional.ofNullable(appliance).flatMap(a -> a.engine.snapshot());
   }
 
-  /** Whether it was about to found a cluster, or did so, and has no data of it. */
+  /** Whether it was about to bootstrap a cluster, or did so, and has no data of it. */
   boolean committedWithoutData() {
     return diskContent.committed() && host.disk().data().isEmpty();
   }

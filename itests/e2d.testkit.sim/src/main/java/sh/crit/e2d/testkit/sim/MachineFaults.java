@@ -83,7 +83,9 @@ final class MachineFaults {
     repair(random, 20 * SECOND, machine::startAppliance);
   }
 
-  /** Founders, and orders to restore a running cluster, name the nodes by their addresses. */
+  /**
+   * Initial members, and orders to restore a running cluster, name the nodes by their addresses.
+   */
   private boolean mustStay() {
     return operator.restores()
         || sim.invariants().clusters().values().stream().noneMatch(ClusterHistory::led);

@@ -196,8 +196,8 @@ final class Operator {
   }
 
   /**
-   * Not after a change of addresses: before a cluster is founded again, nodes wait up to an hour
-   * for one that they have heard at an address that nobody has now.
+   * Not after a change of addresses: before a cluster is bootstrapped again, nodes wait up to an
+   * hour for one that they have heard at an address that nobody has now.
    */
   private void restore(Machine machine, SeededRandom random) {
     if (sim.machines().stream().anyMatch(Machine::hasMoved)) {

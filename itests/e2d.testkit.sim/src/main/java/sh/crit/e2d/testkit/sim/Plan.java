@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  * @param faultNanos how long faults are injected
  * @param startNanos the time within which all machines start
  * @param pauseNanos the longest pause between two faults
- * @param hurried whether there are many faults while the cluster is founded
+ * @param hurried whether there are many faults while the cluster is bootstrapped
  * @param grows whether the operator changes requiredClusterSize, up to {@link #LARGEST}
  * @param operatorStays whether the operator in the end revokes orders that keep nodes from their
  *     goal
@@ -79,9 +79,9 @@ public record Plan(
   }
 
   /**
-   * If discovery omits machines that are switched off, enough empty machines could found a second
-   * cluster beside a majority that is switched off, and no node could know. So there must be too
-   * few of them.
+   * If discovery omits machines that are switched off, enough empty machines could bootstrap a
+   * second cluster beside a majority that is switched off, and no node could know. So there must be
+   * too few of them.
    */
   private static Wipes wipes(SplittableRandom random, int unknownSpares) {
     return switch (unknownSpares) {

@@ -43,16 +43,16 @@ final class SimDisk implements DataDirectory, StateStore {
     }
 
     boolean committed() {
-      return state.founding().committed();
+      return state.bootstrap().committed();
     }
 
     boolean promised() {
-      return state.founding().current().isPresent() && !committed();
+      return state.bootstrap().current().isPresent() && !committed();
     }
 
     /** The cluster in whose place this node has restored a backup by a command; or 0. */
     long restoredInstead() {
-      return state.founding().current().map(Ballot::instead).orElse(0L);
+      return state.bootstrap().current().map(Ballot::instead).orElse(0L);
     }
 
     boolean startsEmpty() {

@@ -330,7 +330,7 @@ public final class Simulation {
    * The result of a schedule.
    *
    * @param goal whether the cluster is complete
-   * @param interrupted whether the founding was interrupted so that only an operator can continue
+   * @param interrupted whether the bootstrap was interrupted so that only an operator can continue
    * @param acknowledged the number of acknowledged writes
    * @param faults how many faults of each kind there were
    * @param cures how often nodes acted on a sick member, by the situation

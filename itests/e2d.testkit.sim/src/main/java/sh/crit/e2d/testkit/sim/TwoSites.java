@@ -40,7 +40,7 @@ public final class TwoSites {
     RECOVERED,
     /** The launchers have met one of the {@link PowerOutages}. */
     RESUMED,
-    /** A site lost its power while it founded its cluster, and waits for its operator. */
+    /** A site lost its power while it bootstrapped its cluster, and waits for its operator. */
     INTERRUPTED
   }
 

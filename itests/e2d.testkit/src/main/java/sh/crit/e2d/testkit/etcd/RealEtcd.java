@@ -77,13 +77,13 @@ public final class RealEtcd implements AutoCloseable {
   }
 
   /** What stands for this member in an initial cluster. */
-  public String founder() {
+  public String initialMember() {
     return name + "=" + peerUrl;
   }
 
-  /** Starts as the founder of a cluster of its own. */
+  /** Starts as the initial member of a cluster of its own. */
   public RealEtcd found(String... more) {
-    return start("new", founder(), more);
+    return start("new", initialMember(), more);
   }
 
   /** As {@link #found}, for one that stays alone. */

@@ -101,14 +101,14 @@ public final class EventMemory {
 
   private static Memory withDone(Memory m, StepReport report) {
     Step step = report.step();
-    boolean founded = step instanceof Step.Found;
+    boolean bootstrapped = step instanceof Step.Found;
     boolean moved = step instanceof Step.MoveAside || step instanceof Step.MoveDataAsideForRestore;
     boolean removed = step instanceof Step.MoveAside aside && aside.clusterGoesOn();
     Memory next =
         m.withPast(
-            !founded && (!moved || removed) && m.hadData(),
-            // There was data to move aside, so this founding did happen.
-            founded || (m.foundedHere() && !moved && !(step instanceof Step.Uncommit)));
+            !bootstrapped && (!moved || removed) && m.hadData(),
+            // There was data to move aside, so this bootstrapping did happen.
+            bootstrapped || (m.bootstrappedHere() && !moved && !(step instanceof Step.Uncommit)));
     if (step instanceof Step.Recover) {
       // The new etcd needs time to start before a loss can be detected again.
       next = next.withQuorumLoss(QuorumLossState.NONE);
@@ -170,7 +170,7 @@ public final class EventMemory {
   private static Memory withData(Memory m, Observation seen) {
     boolean present = seen.etcd().data().value().filter(EventMemory::holds).isPresent();
     Memory next = present ? m.withJoining(OptionalLong.empty()) : m;
-    return present || seen.state().heldData() ? next.withPast(true, m.foundedHere()) : next;
+    return present || seen.state().heldData() ? next.withPast(true, m.bootstrappedHere()) : next;
   }
 
   private static boolean holds(DataDescriptor data) {

@@ -177,7 +177,7 @@ public final class StoreOwners {
         || (isOwner(context) && context.store().value().orElseThrow().replaced().contains(cluster));
   }
 
-  /** Whether the owner may have stored more since the founders chose their backup. */
+  /** Whether the owner may have stored more since the initial members chose their backup. */
   public static boolean wasAsked(RuleContext context) {
     return context.store().value().filter(StoreStanding::asked).isPresent();
   }

@@ -83,7 +83,7 @@ public final class Tenures {
         || (stance == Stance.ACTIVE && tenure.ends() && !context.spec().keepsVolume());
   }
 
-  /** Keeps a node from joining and founding until its platform counts it among the machines. */
+  /** Keeps a node from joining and bootstrap until its platform counts it among the machines. */
   public static Optional<Decision> awaitListing(RuleContext context) {
     DecisionBuilder builder = new DecisionBuilder(context, Situation.WAITS_FOR_NODES);
     return switch (own(context)) {

@@ -99,14 +99,14 @@ public final class BackupChoice {
   }
 
   /**
-   * Why no cluster is founded while no store is known, or while the newest state cannot be
+   * Why no cluster is bootstrapped while no store is known, or while the newest state cannot be
    * restored. Empty otherwise.
    */
   public static Optional<Decision> waitForStore(RuleContext context) {
     Optional<Awaited> choice = RejectedChanges.awaited(context);
     if (choice.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
       return Optional.of(
-          new DecisionBuilder(context, FoundingFromBackup.situation(context, true))
+          new DecisionBuilder(context, BootstrapFromBackup.situation(context, true))
               .wait(
                   "the newest incremental backups cannot be restored, and e2d"
                       + " does not discard writes without your confirmation",
@@ -115,7 +115,7 @@ public final class BackupChoice {
     Optional<Awaited> doubts = DoubtedStates.awaited(context);
     if (doubts.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
       return Optional.of(
-          new DecisionBuilder(context, FoundingFromBackup.situation(context, true))
+          new DecisionBuilder(context, BootstrapFromBackup.situation(context, true))
               .wait("the newest state is not restored without your confirmation", doubts.get()));
     }
     return context.seen().backup().value().isPresent() || KnownBackups.best(context).isPresent()
@@ -135,7 +135,7 @@ public final class BackupChoice {
 
   /**
    * In the first moments, and while the store is being read, nothing is known yet, and the operator
-   * should not be advised to found an empty cluster.
+   * should not be advised to bootstrap an empty cluster.
    */
   private static boolean isEarly(RuleContext context) {
     return context.seen().backup().isPending()
@@ -145,17 +145,18 @@ public final class BackupChoice {
   /**
    * Why nothing is proposed yet: another node may know a better backup. This node waits for each as
    * long as a member may be unreachable, and for one that reads its store as long as it says so,
-   * which it does while it makes progress. No empty cluster is founded while a founder, or a node
-   * that had a backup before, has not announced its backups. A node that takes no part does not
-   * prevent that.
+   * which it does while it makes progress. No empty cluster is bootstrapped while an initial
+   * member, or a node that had a backup before, has not announced its backups. A node that takes no
+   * part does not prevent that.
    */
   static Optional<Decision> waitForAnnouncements(
-      RuleContext context, List<Ballot.Founder> founders) {
+      RuleContext context, List<Ballot.InitialMember> initialMembers) {
     boolean found = KnownBackups.best(context).isPresent();
     List<KnownBackups.SilentNode> untold =
         KnownBackups.untold(context).stream()
-            .filter(
-                u -> isNew(context, u) || (!found && (u.holds() || founders.contains(u.founder()))))
+            .filter(u ->
+                isNew(context, u)
+                    || (!found && (u.holds() || initialMembers.contains(u.initialMember()))))
             .toList();
     if (untold.isEmpty() || kind(context) == Kind.DISREGARDED || ordered(context).isPresent()) {
       return Optional.empty();
@@ -168,7 +169,7 @@ public final class BackupChoice {
             + " is used";
     return Optional.of(
         found
-            ? new DecisionBuilder(context, FoundingFromBackup.situation(context))
+            ? new DecisionBuilder(context, BootstrapFromBackup.situation(context))
                 .wait(
                     NodeStatus.WAITING,
                     "all nodes are looking for the newest backup",
@@ -185,17 +186,18 @@ public final class BackupChoice {
    * Why the backup is not proposed although it is known: where nodes do not send it to each other,
    * a quorum has to read it, or those that can would begin with it and never be joined.
    */
-  static Optional<Decision> untilReadable(RuleContext context, List<Ballot.Founder> founders) {
+  static Optional<Decision> untilReadable(
+      RuleContext context, List<Ballot.InitialMember> initialMembers) {
     String backup = wanted(context);
     if (context.spec().sendsBackups() || backup.isEmpty() || ordered(context).isPresent()) {
       return Optional.empty();
     }
-    List<String> without = KnownBackups.withoutAccess(context, backup, founders);
-    if (founders.size() - without.size() >= ClusterSpec.quorum(founders.size())) {
+    List<String> without = KnownBackups.withoutAccess(context, backup, initialMembers);
+    if (initialMembers.size() - without.size() >= ClusterSpec.quorum(initialMembers.size())) {
       return Optional.empty();
     }
     return Optional.of(
-        new DecisionBuilder(context, FoundingFromBackup.situation(context))
+        new DecisionBuilder(context, BootstrapFromBackup.situation(context))
             .wait(
                 "too few nodes can read backup " + backup + " to restore it",
                 WaitingState.CONFIGURATION.of(

@@ -48,7 +48,7 @@ import sh.crit.e2d.internal.cluster.Rewind;
  *       acceptance, unless a present node knows of a decision.
  * </ul>
  *
- * <p>With the decision the promises of earlier foundings end. The token of the new ballot contains
+ * <p>With the decision the promises of earlier bootstraps end. The token of the new ballot contains
  * the ID of the order, because the ballot numbers start again.
  */
 public final class InPlaceRestore {
@@ -106,7 +106,7 @@ public final class InPlaceRestore {
   static boolean isOver(RuleContext context, long clusterId) {
     return decidedOrder(context).filter(r -> r.clusterId() == clusterId).isPresent()
         || Stream.concat(
-                context.state().founding().current().stream(),
+                context.state().bootstrap().current().stream(),
                 context.clusterPeers().stream().flatMap(p -> p.founding().current().stream()))
             .anyMatch(b -> b.instead() == clusterId);
   }
@@ -149,7 +149,7 @@ public final class InPlaceRestore {
   /**
    * Data of a member that was removed from the old cluster before the order. When all members have
    * moved theirs aside, the old cluster can never run again, and this data would only prevent the
-   * founding.
+   * bootstrap.
    */
   private static Optional<Decision> removedMembersData(RuleContext context) {
     return decidedOrder(context)
@@ -231,9 +231,9 @@ public final class InPlaceRestore {
   }
 
   /**
-   * No new cluster is founded before all members have moved their old data aside: a node without it
-   * must run at each address. If the operator let the others continue the old cluster, this node
-   * joins them as a new member.
+   * No new cluster is bootstrapped before all members have moved their old data aside: a node
+   * without it must run at each address. If the operator let the others continue the old cluster,
+   * this node joins them as a new member.
    */
   private static Optional<Decision> decided(
       RuleContext context, Rewind own, DecisionBuilder builder) {
@@ -270,7 +270,7 @@ public final class InPlaceRestore {
     return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();
   }
 
-  /** Whether a node has decided the order, or has founded the new cluster. */
+  /** Whether a node has decided the order, or has bootstrapped the new cluster. */
   private static boolean isDecided(RuleContext context, Rewind own) {
     return context.clusterPeers().stream()
         .anyMatch(p ->

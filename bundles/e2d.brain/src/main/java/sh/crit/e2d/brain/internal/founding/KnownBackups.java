@@ -25,13 +25,17 @@ public final class KnownBackups {
    * A node that has not announced yet which backups it can read.
    *
    * @param node its instance, so that this node waits again after a restart of that one
-   * @param founder the node as a founder
+   * @param initialMember the node as an initial member
    * @param holds whether it has announced a backup before
    * @param reading whether it is reading its store, which has not failed
    * @param line what this node waits for, in words
    */
   record SilentNode(
-      String node, Ballot.Founder founder, boolean holds, boolean reading, Awaited line) {}
+      String node,
+      Ballot.InitialMember initialMember,
+      boolean holds,
+      boolean reading,
+      Awaited line) {}
 
   private KnownBackups() {}
 
@@ -87,7 +91,7 @@ public final class KnownBackups {
 
   /**
    * The best known backup. If all are rejected, the best of those, so that no empty cluster is
-   * founded instead.
+   * bootstrapped instead.
    */
   public static Optional<Offer> best(RuleContext context) {
     return best(usable(context)).or(() -> best(all(context).stream()));
@@ -107,9 +111,9 @@ public final class KnownBackups {
     return allTell && all(context).stream().noneMatch(o -> o.id().equals(backup));
   }
 
-  /** The founders that cannot read a backup from their own store. */
+  /** The initial members that cannot read a backup from their own store. */
   static List<String> withoutAccess(
-      RuleContext context, String backup, List<Ballot.Founder> founders) {
+      RuleContext context, String backup, List<Ballot.InitialMember> initialMembers) {
     Map<String, BackupState> told = new TreeMap<>();
     told.put(context.self().name(), context.seen().backup().value().orElse(BackupState.UNKNOWN));
     context.clusterPeers().forEach(p -> p.backup().ifPresent(b -> told.put(p.name(), b)));
@@ -119,8 +123,8 @@ public final class KnownBackups {
             .map(BackupState::store)
             .filter(s -> !s.isEmpty())
             .toList();
-    return founders.stream()
-        .map(Ballot.Founder::name)
+    return initialMembers.stream()
+        .map(Ballot.InitialMember::name)
         .filter(told::containsKey)
         .filter(n -> !holds(told.get(n), backup) && !stores.contains(told.get(n).store()))
         .toList();
@@ -150,7 +154,7 @@ public final class KnownBackups {
       untold.add(
           new SilentNode(
               context.self().instance(),
-              context.self().founder(),
+              context.self().initialMember(),
               false,
               context.seen().backup().isPending(),
               line));
@@ -184,7 +188,7 @@ public final class KnownBackups {
   private static SilentNode untold(NodeInfo node, boolean holds, Awaited line) {
     return new SilentNode(
         node.instance(),
-        new Ballot.Founder(node.name(), node.peerUrl()),
+        new Ballot.InitialMember(node.name(), node.peerUrl()),
         holds,
         !holds && isReading(node),
         line);

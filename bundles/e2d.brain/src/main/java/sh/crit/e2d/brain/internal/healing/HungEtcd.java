@@ -63,7 +63,7 @@ final class HungEtcd {
 
   private static String obstacle(RuleContext context) {
     Checkup checkup = context.checkup();
-    // A founder learns who the members are only when an etcd has answered.
+    // An initial member learns who the members are only when an etcd has answered.
     boolean listed = checkup.voters() > 0;
     MeasuredNode self = checkup.self();
     List<MeasuredNode> hung =

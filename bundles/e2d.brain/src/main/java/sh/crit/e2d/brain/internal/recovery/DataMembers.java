@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.internal.context.DuplicateMembers;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.brain.internal.founding.Founding;
+import sh.crit.e2d.brain.internal.founding.Bootstrap;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
@@ -37,7 +37,7 @@ public record DataMembers(long voters, boolean listed, long holders, List<String
     List<DataDescriptor> copies = new ArrayList<>(List.of(own));
     context.clusterPeers().stream()
         .map(NodeInfo::data)
-        .filter(d -> d.isOf(own.clusterId()) && !Founding.neverTookPart(d))
+        .filter(d -> d.isOf(own.clusterId()) && !Bootstrap.neverTookPart(d))
         .filter(d -> !DivergedClusters.isApart(context, d))
         .forEach(copies::add);
     List<DataDescriptor> counted =
@@ -93,15 +93,15 @@ public record DataMembers(long voters, boolean listed, long holders, List<String
   }
 
   /**
-   * An etcd that was killed right after its founding may not have written its members yet. Then the
-   * ballot lists them, or if there is none, the configured size is used.
+   * An etcd that was killed right after its bootstrap may not have written its members yet. Then
+   * the ballot lists them, or if there is none, the configured size is used.
    */
   private static DataMembers ofPromises(
       RuleContext context, List<DataDescriptor> copies, List<NodeInfo> mute) {
-    FoundingRecord founding = context.state().founding();
+    BootstrapRecord bootstrap = context.state().bootstrap();
     long voters =
-        founding.committed()
-            ? founding.current().map(b -> (long) b.founders().size()).orElse((long) context.size())
+        bootstrap.committed()
+            ? bootstrap.current().map(b -> (long) b.founders().size()).orElse((long) context.size())
             : context.size();
     List<String> present =
         Stream.concat(
@@ -111,7 +111,7 @@ public record DataMembers(long voters, boolean listed, long holders, List<String
                     .map(NodeInfo::name))
             .toList();
     List<String> missing =
-        founding.current().stream()
+        bootstrap.current().stream()
             .flatMap(b -> b.founders().stream())
             .filter(f -> !present.contains(f.name()))
             .map(f -> f.name() + " (" + f.peerUrl() + ")")

@@ -3,7 +3,7 @@ package sh.crit.e2d.brain.internal.recovery;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
@@ -34,13 +34,13 @@ final class InterruptedBootstrap {
   }
 
   /**
-   * Whether a majority of the founders is committed and has no data. These never start etcd with
-   * this ballot, so the other founders do not start it either.
+   * Whether a majority of the initial members is committed and has no data. These never start etcd
+   * with this ballot, so the other initial members do not start it either.
    */
   static boolean lacksMajority(RuleContext context, Ballot ballot) {
     long crashed =
         ballot.founders().stream()
-            .map(Ballot.Founder::peerUrl)
+            .map(Ballot.InitialMember::peerUrl)
             .filter(url -> isEmpty(context, url))
             .map(url -> record(context, url))
             .filter(r -> r.committed() && r.current().filter(ballot::isSame).isPresent())
@@ -58,18 +58,18 @@ final class InterruptedBootstrap {
 
   private static boolean haveAllVoted(RuleContext context, Ballot ballot) {
     return ballot.founders().stream()
-        .map(founder -> record(context, founder.peerUrl()))
+        .map(initialMember -> record(context, initialMember.peerUrl()))
         .allMatch(r -> r.current().filter(ballot::isSame).isPresent());
   }
 
-  private static FoundingRecord record(RuleContext context, String peerUrl) {
+  private static BootstrapRecord record(RuleContext context, String peerUrl) {
     if (peerUrl.equals(context.self().peerUrl())) {
-      return context.state().founding();
+      return context.state().bootstrap();
     }
     return context.clusterPeers().stream()
         .filter(peer -> peer.peerUrl().equals(peerUrl))
         .map(NodeInfo::founding)
         .findFirst()
-        .orElse(FoundingRecord.NONE);
+        .orElse(BootstrapRecord.NONE);
   }
 }

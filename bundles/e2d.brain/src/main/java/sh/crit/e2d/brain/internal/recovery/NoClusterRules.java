@@ -16,10 +16,10 @@ import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.brain.internal.founding.BackupChoice;
-import sh.crit.e2d.brain.internal.founding.Founding;
-import sh.crit.e2d.brain.internal.founding.FoundingFromBackup;
+import sh.crit.e2d.brain.internal.founding.Bootstrap;
+import sh.crit.e2d.brain.internal.founding.BootstrapFromBackup;
 import sh.crit.e2d.brain.internal.founding.InPlaceRestore;
-import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.brain.internal.founding.LeftOutNodes;
 import sh.crit.e2d.brain.internal.founding.StoppedMachineRule;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
@@ -32,14 +32,14 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Rules for a node without data while no cluster has a quorum. It founds one only if no other node
- * can have one.
+ * Rules for a node without data while no cluster has a quorum. It bootstraps one only if no other
+ * node can have one.
  */
 public final class NoClusterRules {
   private NoClusterRules() {}
 
   public static Decision decide(RuleContext context) {
-    boolean removed = NonFounders.isRemoved(context, context.state().removedBy());
+    boolean removed = LeftOutNodes.isRemoved(context, context.state().removedBy());
     Optional<Decision> agreed =
         wasRemoved(context) || ConfigurationConflicts.hasOutdatedPeer(context)
             ? Optional.empty()
@@ -63,7 +63,7 @@ public final class NoClusterRules {
   private static boolean wasRemoved(RuleContext context) {
     long removedBy = context.state().removedBy();
     return removedBy != 0
-        && context.state().founding().current().filter(b -> b.instead() == removedBy).isEmpty();
+        && context.state().bootstrap().current().filter(b -> b.instead() == removedBy).isEmpty();
   }
 
   /**
@@ -136,9 +136,9 @@ public final class NoClusterRules {
     return Tenures.awaitListing(context)
         .or(() -> awaitFullList(context))
         .or(() -> StoppedMachineRule.decide(context))
-        .or(() -> FoundingFromBackup.awaitOwner(context))
+        .or(() -> BootstrapFromBackup.awaitOwner(context))
         .or(() -> StoppedMachineRule.awaitLookups(context))
-        .orElseGet(() -> Founding.decide(context));
+        .orElseGet(() -> Bootstrap.decide(context));
   }
 
   /**
@@ -173,24 +173,24 @@ public final class NoClusterRules {
         .findFirst();
   }
 
-  /** Carries out an agreement of all founders, even if some have started already. */
+  /** Carries out an agreement of all initial members, even if some have started already. */
   private static Optional<Decision> completeAgreement(RuleContext context) {
     Optional<Ballot> agreed =
-        context.state().founding().current().filter(b -> Founding.agreed(context, b));
-    if (agreed.isEmpty() || FoundingFromBackup.isGivenUp(context, agreed.get())) {
+        context.state().bootstrap().current().filter(b -> Bootstrap.agreed(context, b));
+    if (agreed.isEmpty() || BootstrapFromBackup.isGivenUp(context, agreed.get())) {
       return Optional.empty();
     }
     DecisionBuilder builder =
         new DecisionBuilder(
-            context, FoundingFromBackup.situation(context, agreed.get().restores()));
-    if (!context.state().founding().committed()) {
-      return Founding.majorityCanStart(context, agreed.get())
+            context, BootstrapFromBackup.situation(context, agreed.get().restores()));
+    if (!context.state().bootstrap().committed()) {
+      return Bootstrap.majorityCanStart(context, agreed.get())
           ? Optional.of(
-              FoundingFromBackup.carryOut(
+              BootstrapFromBackup.carryOut(
                   context, builder, "all initial members agree", agreed.get()))
           : Optional.empty();
     }
-    boolean neverWrote = context.memory().foundedHere() && !context.memory().hadData();
+    boolean neverWrote = context.memory().bootstrappedHere() && !context.memory().hadData();
     return neverWrote
         ? Optional.of(
             builder.step(

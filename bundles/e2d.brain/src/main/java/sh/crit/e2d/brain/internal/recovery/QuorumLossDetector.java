@@ -12,8 +12,8 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -112,7 +112,7 @@ public record QuorumLossDetector(
     boolean separated =
         majority && AddressChange.separates(candidates, voters, hasLongLackedQuorum(context));
     if (!separated) {
-      foundings(context).forEach(doubts::add);
+      bootstraps(context).forEach(doubts::add);
       missing.stream()
           .filter(m -> !isLost(context, m))
           .map(QuorumLossDetector::mayBeAlive)
@@ -183,22 +183,22 @@ public record QuorumLossDetector(
   }
 
   /** A new cluster may begin instead, unless a majority of this one has its data. */
-  private static Stream<String> foundings(RuleContext context) {
+  private static Stream<String> bootstraps(RuleContext context) {
     return Stream.concat(
-            Stream.of(context.state().founding())
-                .filter(f -> context.data().isAbsent() && mayFound(f)),
+            Stream.of(context.state().bootstrap())
+                .filter(f -> context.data().isAbsent() && mayBootstrap(f)),
             context.clusterPeers().stream()
                 .filter(p -> p.data().isAbsent())
                 .map(NodeInfo::founding)
-                .filter(QuorumLossDetector::mayFound))
+                .filter(QuorumLossDetector::mayBootstrap))
         .map(f -> f.current().orElseThrow())
         .filter(ballot -> !InterruptedBootstrap.lacksMajority(context, ballot))
         .map(ballot -> "the end of the bootstrap of " + ballot.name());
   }
 
-  /** A node that promised a founding and has not started may still start it. */
-  private static boolean mayFound(FoundingRecord founding) {
-    return founding.current().isPresent() && !founding.committed();
+  /** A node that promised a bootstrap and has not started may still start it. */
+  private static boolean mayBootstrap(BootstrapRecord bootstrap) {
+    return bootstrap.current().isPresent() && !bootstrap.committed();
   }
 
   private static List<Member> without(List<Member> voters, List<Survivor> survivors) {

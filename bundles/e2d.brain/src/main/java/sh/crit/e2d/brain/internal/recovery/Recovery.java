@@ -15,7 +15,7 @@ import sh.crit.e2d.brain.Turnover;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.EventMemory;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.brain.internal.founding.LeftOutNodes;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState;
@@ -386,7 +386,7 @@ public final class Recovery {
       return builder.wait(NodeStatus.WAITING, reason, silent);
     }
     List<Awaited> missing =
-        movesDataAside ? NonFounders.missing(context, Recovery::willBeEmpty) : List.of();
+        movesDataAside ? LeftOutNodes.missing(context, Recovery::willBeEmpty) : List.of();
     if (!missing.isEmpty()) {
       return builder.wait(
           NodeStatus.WAITING,

@@ -114,7 +114,7 @@ public final class Successors {
 
   /**
    * A node with another size or with this node's name may be a successor, or a machine that was
-   * never configured and has founded a cluster for itself. The revision tells them apart.
+   * never configured and has bootstrapped a cluster for itself. The revision tells them apart.
    */
   private static boolean mayBeRestored(RuleContext context, DataDescriptor other) {
     return wasOff(context)
@@ -144,18 +144,18 @@ public final class Successors {
                 .wait(NodeStatus.WAITING, SuccessorSigns.AWAITED, waits));
   }
 
-  /** Founders that have agreed go on whatever they hear, and have data only at the end. */
+  /** Initial members that have agreed go on whatever they hear, and have data only at the end. */
   private static List<Awaited> restoring(RuleContext context) {
     return sameToken(context)
         .filter(p -> p.status() == NodeStatus.RESTORING && !p.data().isIntact())
-        .filter(p -> isFounderWithout(p, context.self().peerUrl()))
+        .filter(p -> isInitialMemberWithout(p, context.self().peerUrl()))
         .map(p ->
             WaitingState.OTHER_NODE.of(
                 "node " + p.name() + " at " + p.gossip() + ", which restores a backup, to finish"))
         .toList();
   }
 
-  private static boolean isFounderWithout(NodeInfo node, String peerUrl) {
+  private static boolean isInitialMemberWithout(NodeInfo node, String peerUrl) {
     return node.founding().current().filter(ballot -> !ballot.includes(peerUrl)).isPresent();
   }
 

@@ -11,7 +11,7 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.Turnover.Condition;
 import sh.crit.e2d.brain.internal.context.DecisionBuilder;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.brain.internal.founding.NonFounders;
+import sh.crit.e2d.brain.internal.founding.LeftOutNodes;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 /**
  * Frees a node that would wait for a cluster whose machines are all gone (situation 28): a learner,
  * whose data cannot be continued, or a node that the cluster had removed. It then takes part in a
- * restore. It remembers that it had data, so it founds no empty cluster.
+ * restore. It remembers that it had data, so it bootstraps no empty cluster.
  */
 public final class VotersGone {
   private static final Duration CERTAIN = Duration.ofSeconds(12);
@@ -130,7 +130,7 @@ public final class VotersGone {
               : new Step.StoreRemains());
     }
     long removedBy = context.state().removedBy();
-    return data.isAbsent() && NonFounders.isRemoved(context, removedBy)
+    return data.isAbsent() && LeftOutNodes.isRemoved(context, removedBy)
         ? Optional.of(new Step.GiveUpCluster(removedBy))
         : Optional.empty();
   }

@@ -77,7 +77,7 @@ public final class Exporter {
       draft.set(Keys.DISCOVERY_MATCHES, pairs(inForce.get(Keys.DISCOVERY_MATCHES)));
     }
     if (inForce.certificates().caKey().isPresent() && !inForce.certificates().issued()) {
-      // A cluster that was founded without TLS would get it with new data, unlike its clients.
+      // A cluster that was bootstrapped without TLS would get it with new data, unlike its clients.
       draft.set(Keys.CERT_LIFE, text("0"));
     }
     return new EffectiveConfiguration.Export(new DocumentWriter().write(draft), files);

@@ -33,7 +33,7 @@ public final class EtcdFlags {
       List.of("listen-metrics-urls", "listen-client-http-urls");
 
   private static final String OWN = "is set by e2d itself; remove it";
-  private static final String FOUNDING =
+  private static final String BOOTSTRAP =
       "is set by e2d, which bootstraps and joins clusters; remove it";
   private static final String APART = "would prevent e2d from controlling etcd; remove it";
 
@@ -78,9 +78,9 @@ public final class EtcdFlags {
     List.of("logger", "log-outputs", "strict-reconfig-check", "pre-vote", "unsafe-no-fsync")
         .forEach(flag -> refused.put(flag, OWN));
     List.of("force-new-cluster", "discovery", "discovery-srv", "proxy", "initial-cluster")
-        .forEach(flag -> refused.put(flag, FOUNDING));
+        .forEach(flag -> refused.put(flag, BOOTSTRAP));
     List.of("initial-cluster-state", "initial-cluster-token", "initial-advertise-peer-urls")
-        .forEach(flag -> refused.put(flag, FOUNDING));
+        .forEach(flag -> refused.put(flag, BOOTSTRAP));
     List.of("config-file", "wal-dir", "auto-tls", "peer-auto-tls", "version", "help")
         .forEach(flag -> refused.put(flag, APART));
     return Map.copyOf(refused);

@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
  *
  * <p>It stays with the cluster that it follows, also after a restart, and through members that only
  * the member list has named. Only when that cluster is gone does it accept the one at the
- * configured endpoints. IDs do not tell them apart: a founder that restarts empty gets its former
- * IDs again. But its revision has gone back, and it does not list the others.
+ * configured endpoints. IDs do not tell them apart: an initial member that restarts empty gets its
+ * former IDs again. But its revision has gone back, and it does not list the others.
  */
 final class ClusterTracker {
 

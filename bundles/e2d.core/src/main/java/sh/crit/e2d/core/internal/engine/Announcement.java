@@ -45,7 +45,7 @@ final class Announcement {
         decision.map(Decision::reason).orElse(""),
         seen.etcd().running(),
         data(seen),
-        state.founding(),
+        state.bootstrap(),
         decision
             .map(d -> d.memory().quorumLoss())
             .filter(loss -> loss.unsaved(state).isEmpty())

@@ -36,14 +36,14 @@ final class FactLines {
     }
     lines.add(line("backup", seen.backup(), FactLines::backup, nowNanos));
     seen.state()
-        .founding()
+        .bootstrap()
         .current()
         .ifPresent(b ->
             lines.add(
                 "promise: "
                     + b.name()
                     + (b.restores() ? " with backup " + b.backup() : "")
-                    + (seen.state().founding().committed() ? ", committed" : ", not committed")));
+                    + (seen.state().bootstrap().committed() ? ", committed" : ", not committed")));
     for (PeerSighting sighting : seen.peers().sightings()) {
       lines.add(
           "peer "

@@ -49,8 +49,8 @@ record InitialState(
   }
 
   /**
-   * Whether the data may be that of a template on which a cluster of one was founded, while this
-   * machine is to be one of several. Every copy would be that same member.
+   * Whether the data may be that of a template on which a cluster of one was bootstrapped, while
+   * this machine is to be one of several. Every copy would be that same member.
    */
   private static boolean isTemplate(EngineConfig config, NodeState saved, DataDescriptor data) {
     return config.spec().hasDataOfAnotherMachine()

@@ -32,8 +32,8 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  * Asks the configured discovery provider, if it is available, and lets it watch for changes.
  *
  * <p>A node asks every few seconds while it looks for a cluster, and every minute once the cluster
- * runs. It observes Retry-After for up to ten minutes. If only a part of a cloud fails, it founds
- * no cluster, but still contacts the peers that were found, and can join theirs.
+ * runs. It observes Retry-After for up to ten minutes. If only a part of a cloud fails, it
+ * bootstraps no cluster, but still contacts the peers that were found, and can join theirs.
  */
 final class ProviderDiscovery implements Discovery {
   private static final Duration DEADLINE = Duration.ofSeconds(20);

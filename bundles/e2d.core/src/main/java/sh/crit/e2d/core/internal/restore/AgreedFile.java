@@ -23,8 +23,9 @@ import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * A part of the terms that a ballot names by its hash. Each founder has it on its disk before it
- * promises, so the restore does not depend on what becomes of its source. Safe for several threads.
+ * A part of the terms that a ballot names by its hash. Each initial member has it on its disk
+ * before it promises, so the restore does not depend on what becomes of its source. Safe for
+ * several threads.
  */
 final class AgreedFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedFile.class);
@@ -97,7 +98,9 @@ final class AgreedFile implements AutoCloseable {
     return Optional.of(bytes);
   }
 
-  /** Frees the memory. The file stays, because a founder that is late may still ask for it. */
+  /**
+   * Frees the memory. The file stays, because an initial member that is late may still ask for it.
+   */
   void release() {
     offered = new byte[0];
   }

@@ -9,7 +9,10 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 
-/** Fetches a database from this node's own store, by the rules that its founders have agreed on. */
+/**
+ * Fetches a database from this node's own store, by the rules that its initial members have agreed
+ * on.
+ */
 record OwnStore(Supplier<Optional<Backups>> backups, RunningRestores running, EtcdRestore etcd)
     implements SharedDatabase.Source {
 

@@ -148,7 +148,7 @@ final class SharedDatabase implements AutoCloseable {
   /**
    * Passes a backup's database to the work.
    *
-   * @param ballot the founding that it is for; empty if it is only verified
+   * @param ballot the bootstrap that it is for; empty if it is only verified
    * @return why this node cannot read the backup itself, so that nothing was done; empty on success
    * @throws E2dException from the work, and for problems that no other node can solve
    */
@@ -235,7 +235,7 @@ final class SharedDatabase implements AutoCloseable {
   private String describe(Optional<NodeInfo> asker, String backup) throws E2dException {
     boolean idle = seen.get().filter(s -> !s.etcd().running()).isPresent();
     if (!idle) {
-      requireCoFounder(asker, backup);
+      requireFellowInitialMember(asker, backup);
     }
     demand = Optional.of(new Demand(backup, clock.getAsLong()));
     if (!turn.tryLock()) {
@@ -268,10 +268,10 @@ final class SharedDatabase implements AutoCloseable {
 
   /** The latest promise of either node by which the asker restores this backup. */
   private Optional<Ballot> ballotOf(Optional<NodeInfo> asker, String backup) {
-    Optional<Ballot> own = seen.get().flatMap(s -> s.state().founding().current());
+    Optional<Ballot> own = seen.get().flatMap(s -> s.state().bootstrap().current());
     return asker.flatMap(node ->
         Stream.concat(own.stream(), node.founding().current().stream())
-            .filter(b -> names(b, new Ballot.Founder(node.name(), node.peerUrl()), backup))
+            .filter(b -> names(b, new Ballot.InitialMember(node.name(), node.peerUrl()), backup))
             .max(Comparator.comparingLong(Ballot::number)));
   }
 
@@ -282,7 +282,7 @@ final class SharedDatabase implements AutoCloseable {
     } catch (JsonParseException e) {
       throw new E2dException(ErrorCode.BAD_USAGE, "core.restore", "", "not a valid request", e);
     }
-    requireCoFounder(asker, piece.backup());
+    requireFellowInitialMember(asker, piece.backup());
     if (ready.filter(r -> r.backup().equals(piece.backup())).isEmpty()) {
       throw refused(piece.backup(), "is not available any more");
     }
@@ -300,22 +300,28 @@ final class SharedDatabase implements AutoCloseable {
   }
 
   /** Only nodes that found a cluster with the backup get its content. */
-  private void requireCoFounder(Optional<NodeInfo> asker, String backup) throws E2dException {
-    if (asker.isEmpty() || seen.get().filter(s -> isCoFounder(s, asker.get(), backup)).isEmpty()) {
+  private void requireFellowInitialMember(Optional<NodeInfo> asker, String backup)
+      throws E2dException {
+    if (asker.isEmpty()
+        || seen.get().filter(s -> isFellowInitialMember(s, asker.get(), backup)).isEmpty()) {
       throw refused(backup, "is sent only to nodes that restore it together with this node");
     }
   }
 
   /**
-   * Whether this node has promised to found a cluster with the backup and the asker, whose member
-   * has not started yet. A node that is not a founder promises nothing. It believes the asker's
-   * promise only while it sees no cluster and offers that backup for a restore itself, because on
-   * plain gossip anybody can announce a promise.
+   * Whether this node has promised to bootstrap a cluster with the backup and the asker, whose
+   * member has not started yet. A node that is not an initial member promises nothing. It believes
+   * the asker's promise only while it sees no cluster and offers that backup for a restore itself,
+   * because on plain gossip anybody can announce a promise.
    */
-  private static boolean isCoFounder(Observation seen, NodeInfo asker, String backup) {
-    Ballot.Founder founder = new Ballot.Founder(asker.name(), asker.peerUrl());
+  private static boolean isFellowInitialMember(Observation seen, NodeInfo asker, String backup) {
+    Ballot.InitialMember initialMember = new Ballot.InitialMember(asker.name(), asker.peerUrl());
     Optional<ClusterReading> cluster = seen.cluster().value();
-    if (seen.state().founding().current().filter(b -> names(b, founder, backup)).isPresent()) {
+    if (seen.state()
+        .bootstrap()
+        .current()
+        .filter(b -> names(b, initialMember, backup))
+        .isPresent()) {
       return cluster.stream()
           .allMatch(
               c -> c.members().stream().anyMatch(m -> m.isAt(asker.peerUrl()) && !m.started()));
@@ -327,14 +333,14 @@ final class SharedDatabase implements AutoCloseable {
         && asker
             .founding()
             .current()
-            .filter(b -> names(b, founder, backup) && !b.includes(seen.self().peerUrl()))
+            .filter(b -> names(b, initialMember, backup) && !b.includes(seen.self().peerUrl()))
             .isPresent();
   }
 
-  private static boolean names(Ballot ballot, Ballot.Founder founder, String backup) {
+  private static boolean names(Ballot ballot, Ballot.InitialMember initialMember, String backup) {
     return ballot.restores()
         && ballot.backup().equals(backup)
-        && ballot.founders().contains(founder);
+        && ballot.founders().contains(initialMember);
   }
 
   private static E2dException refused(String backup, String why) {

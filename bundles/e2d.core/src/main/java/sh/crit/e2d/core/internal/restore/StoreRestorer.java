@@ -210,7 +210,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
         });
   }
 
-  /** Other founders may have started with a database that this version cannot write. */
+  /** Other initial members may have started with a database that this version cannot write. */
   private static void requireKnownReplay(Ballot ballot) throws E2dException {
     if (ballot.backup().contains("@") && ballot.terms().replay() == RestoreTerms.Replay.UNDECIDED) {
       throw new E2dException(

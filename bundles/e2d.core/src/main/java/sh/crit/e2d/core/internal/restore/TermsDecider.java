@@ -33,9 +33,9 @@ record TermsDecider(
   private static final Logger LOG = LoggerFactory.getLogger(TermsDecider.class);
 
   /**
-   * Returns the ballot that this node promises. 1.1.0 proposes terms that do not bind all if a
-   * founder did not know its question. The promise then differs from the proposal, which is made
-   * again.
+   * Returns the ballot that this node promises. 1.1.0 proposes terms that do not bind all if an
+   * initial member did not know its question. The promise then differs from the proposal, which is
+   * made again.
    */
   Ballot decide(Ballot ballot) throws E2dException {
     Ballot decided = ballot.terms().bindAll() ? ballot : ballot.with(terms(ballot));
@@ -50,7 +50,7 @@ record TermsDecider(
             heard.get().stream()
                 .filter(n -> ballot.includes(n.peerUrl()) || survey.isPresent(n))
                 .toList());
-    List<NodeInfo> founders = answeringFounders(ballot, greeted);
+    List<NodeInfo> initialMembers = answeringInitialMembers(ballot, greeted);
     RestoreSurvey.Result known = survey.of(ballot, greeted);
     if (known.failure().isPresent()) {
       throw known.failure().get();
@@ -65,19 +65,20 @@ record TermsDecider(
                 new RestoreTerms(Replay.LATEST_TTL, revision, s.ageMillis(), s.leases(), 0, ""))
             // No store has reported the state, but a node may still send its database.
             .orElse(new RestoreTerms(Replay.FIRST_TTL, revision, RestoreTerms.DERIVED, "", 0, ""));
-    return terms.forClients(agreedLogin(ballot, known, founders));
+    return terms.forClients(agreedLogin(ballot, known, initialMembers));
   }
 
   /**
    * The nodes keep their password only in a restore that somebody has ordered, as one of former
    * users always is. Otherwise a secret that was generated anew would lock out the clients.
    */
-  private String agreedLogin(Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> founders) {
+  private String agreedLogin(
+      Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> initialMembers) {
     boolean ordered = ballot.instead() != 0 || known.state().filter(State::formerUsers).isPresent();
     return ordered
             && !Standbys.isFollowed(ballot.backup())
             && !etcd.loginName().isEmpty()
-            && login.reaches(founders)
+            && login.reaches(initialMembers)
         ? ownLogin().map(user -> login.offer(user.toArray())).orElse("")
         : "";
   }
@@ -119,11 +120,13 @@ record TermsDecider(
   }
 
   /**
-   * Returns the founders that have answered. A restarted node may be heard twice for a while.
+   * Returns the initial members that have answered. A restarted node may be heard twice for a
+   * while.
    *
-   * @throws E2dException REFUSED_FOR_NOW if no node has answered at the peer URL of a founder
+   * @throws E2dException REFUSED_FOR_NOW if no node has answered at the peer URL of an initial
+   *     member
    */
-  private static List<NodeInfo> answeringFounders(Ballot ballot, Map<NodeInfo, Reply> greeted)
+  private static List<NodeInfo> answeringInitialMembers(Ballot ballot, Map<NodeInfo, Reply> greeted)
       throws E2dException {
     List<NodeInfo> asked =
         greeted.keySet().stream().filter(node -> ballot.includes(node.peerUrl())).toList();

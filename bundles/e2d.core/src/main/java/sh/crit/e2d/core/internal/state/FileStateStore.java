@@ -15,7 +15,7 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.Ballot;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.Rewind;
@@ -77,7 +77,7 @@ public final class FileStateStore implements StateStore {
     return new NodeState(
         document.name(),
         stance(document.stance()),
-        new FoundingRecord(document.votes(), document.committed()),
+        new BootstrapRecord(document.votes(), document.committed()),
         document.heldData(),
         document.letGoBy(),
         document.startEmpty(),
@@ -132,13 +132,13 @@ public final class FileStateStore implements StateStore {
                 SCHEMA,
                 state.name(),
                 state.stance().name(),
-                state.founding().committed(),
+                state.bootstrap().committed(),
                 state.heldData(),
                 state.removedBy(),
                 state.startEmpty(),
                 state.recoveries(),
                 state.rewind().orElse(null),
-                state.founding().votes(),
+                state.bootstrap().votes(),
                 state.machine(),
                 state.promisedTo().isEmpty() ? null : state.promisedTo(),
                 state.placements().isEmpty() ? null : state.placements()));

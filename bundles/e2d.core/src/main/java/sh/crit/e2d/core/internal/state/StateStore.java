@@ -9,7 +9,7 @@ public interface StateStore {
    * The last saved state, or {@link NodeState#NEW} if there is none.
    *
    * @throws E2dException STORAGE_UNUSABLE when the stored state is unreadable: without its
-   *     promises, this node could help to found a second cluster
+   *     promises, this node could help to bootstrap a second cluster
    */
   NodeState load() throws E2dException;
 

@@ -58,7 +58,7 @@ class ClusterTrackerTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 500})
-  void aWipedFounderIsNotFollowedWhateverItsRevision(long revision) {
+  void aWipedInitialMemberIsNotFollowedWhateverItsRevision(long revision) {
     etcds.run(ID, revision, 1);
     assertReads(2, "not the one at " + url(1));
     restart(1);
@@ -73,7 +73,7 @@ class ClusterTrackerTest {
   }
 
   @Test
-  void aWipedFounderIsReadWithAWarningOnlyUntilTheOthersAreBack() {
+  void aWipedInitialMemberIsReadWithAWarningOnlyUntilTheOthersAreBack() {
     etcds.stop(2, 3);
     etcds.run(ID, 1, 1);
     assertReads(1, "without m2, m3, which had reached revision 100");
@@ -109,7 +109,7 @@ class ClusterTrackerTest {
   }
 
   @Test
-  void aRestoreOfTheWipedFounderEndsTheWaitForTheOthers() {
+  void aRestoreOfTheWipedInitialMemberEndsTheWaitForTheOthers() {
     etcds.stop(2, 3);
     etcds.run(ID, 1, 1);
     assertReads(1, "without m2, m3");

@@ -68,9 +68,10 @@ class InitialStateTest {
     bench.state = before.withHeldData(true);
     assertEquals(name, start("", "new"));
 
-    Ballot.Founder founder = new Ballot.Founder(name, Observations.PEER_URL);
+    Ballot.InitialMember initialMember = new Ballot.InitialMember(name, Observations.PEER_URL);
     bench.state =
-        before.withVote(new Ballot(1, "token-1", List.of(founder), "", 0, 0, RestoreTerms.NONE));
+        before.withVote(
+            new Ballot(1, "token-1", List.of(initialMember), "", 0, 0, RestoreTerms.NONE));
     assertEquals(name, start("", "new"));
   }
 
@@ -92,13 +93,14 @@ class InitialStateTest {
         new Ballot(
             1,
             "token-1",
-            List.of(new Ballot.Founder(sole.name(), url)),
+            List.of(new Ballot.InitialMember(sole.name(), url)),
             "",
             0,
             0,
             RestoreTerms.NONE);
-    NodeState founded = NodeState.NEW.withName(sole.name()).withVote(ballot).withHeldData(true);
-    bench.state = founded.withStance(stance);
+    NodeState bootstrapped =
+        NodeState.NEW.withName(sole.name()).withVote(ballot).withHeldData(true);
+    bench.state = bootstrapped.withStance(stance);
     bench.onDisk =
         new DataDescriptor(
             DataDescriptor.State.INTACT, 1, 7, sole.name(), 2, 2, 5, 1, List.of(sole), "");
@@ -110,7 +112,8 @@ class InitialStateTest {
     assertEquals(givenUp, bench.onDisk.isAbsent());
     assertEquals(givenUp, !name.equals(sole.name()));
     assertEquals(
-        givenUp ? NodeState.NEW.withName(name, "copy") : founded.withStance(stance), bench.state);
+        givenUp ? NodeState.NEW.withName(name, "copy") : bootstrapped.withStance(stance),
+        bench.state);
   }
 
   @Test

@@ -22,13 +22,13 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.internal.operation.Order;
 
-/** How a founder starts with a backup. */
+/** How an initial member starts with a backup. */
 class RestoreStepsTest {
   private static final Ballot BALLOT =
       new Ballot(
           1,
           "t-1",
-          List.of(new Ballot.Founder("n1", Observations.PEER_URL)),
+          List.of(new Ballot.InitialMember("n1", Observations.PEER_URL)),
           "b1",
           0,
           0,
@@ -73,7 +73,7 @@ class RestoreStepsTest {
     assertNull(outcome.failure());
     assertEquals(List.of("adopt b1"), bench.backups.done);
     assertEquals(List.of(Mode.RESTART), bench.launches.stream().map(l -> l.mode()).toList());
-    assertTrue(bench.state.founding().committed());
+    assertTrue(bench.state.bootstrap().committed());
     assertFalse(bench.state.startEmpty(), "the operator's order is used up");
   }
 

@@ -34,9 +34,9 @@ import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -52,8 +52,10 @@ import sh.crit.e2d.internal.snapshot.RestoreMeter;
 
 /** Node n1 can read backup b1, and n2 downloads it from there. */
 class PeerBackupsTest {
-  private static final Ballot.Founder N1 = new Ballot.Founder("n1", Observations.PEER_URL);
-  private static final Ballot.Founder N2 = new Ballot.Founder("n2", "http://10.0.0.2:2380");
+  private static final Ballot.InitialMember N1 =
+      new Ballot.InitialMember("n1", Observations.PEER_URL);
+  private static final Ballot.InitialMember N2 =
+      new Ballot.InitialMember("n2", "http://10.0.0.2:2380");
   private static final Ballot BALLOT =
       new Ballot(1, "t-1", List.of(N1, N2), "b1", 0, 0, RestoreTerms.NONE);
   private final E2dException lacking =
@@ -133,8 +135,8 @@ class PeerBackupsTest {
             s.wallMillis()));
   }
 
-  private static FoundingRecord record(Optional<Ballot> vote) {
-    return new FoundingRecord(vote.stream().toList(), false);
+  private static BootstrapRecord record(Optional<Ballot> vote) {
+    return new BootstrapRecord(vote.stream().toList(), false);
   }
 
   private static Optional<BackupState> holds() {
@@ -142,11 +144,11 @@ class PeerBackupsTest {
   }
 
   static NodeInfo node(
-      Ballot.Founder founder, Optional<Ballot> vote, Optional<BackupState> backup) {
+      Ballot.InitialMember initialMember, Optional<Ballot> vote, Optional<BackupState> backup) {
     return new NodeInfo(
-        founder.name(),
-        "i-" + founder.name(),
-        founder.peerUrl(),
+        initialMember.name(),
+        "i-" + initialMember.name(),
+        initialMember.peerUrl(),
         "",
         new HostPort("10.0.0.9", 7980),
         2,
@@ -233,7 +235,7 @@ class PeerBackupsTest {
   }
 
   @Test
-  void whatWasOnlyVerifiedIsWrittenAgainForFoundersWithOtherTerms() throws Exception {
+  void whatWasOnlyVerifiedIsWrittenAgainForInitialMembersWithOtherTerms() throws Exception {
     promised = Optional.empty();
     promisedByAsker = Optional.empty();
     assertEquals("3.7.0", peers.prove("b1@9", lacking));
@@ -389,7 +391,7 @@ class PeerBackupsTest {
   }
 
   @Test
-  void onlyFoundersWithThisBackupGetIt() throws Exception {
+  void onlyInitialMembersWithThisBackupGetIt() throws Exception {
     promised = Optional.of(new Ballot(1, "t-1", List.of(N1), "b1", 0, 0, RestoreTerms.NONE));
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));
 
@@ -400,9 +402,9 @@ class PeerBackupsTest {
     assertTrue(refused("b1").getMessage().contains("only to nodes that restore it"));
   }
 
-  /** The node has a backup but is not a founder, so it is asked for no promise. */
+  /** The node has a backup but is not an initial member, so it is asked for no promise. */
   @Test
-  void nodeThatIsNotAFounderSendsItToTheFounders() throws Exception {
+  void nodeThatIsNotAnInitialMemberSendsItToTheInitialMembers() throws Exception {
     promised = Optional.empty();
     promisedByAsker = Optional.of(new Ballot(1, "t-1", List.of(N2), "b1", 0, 0, RestoreTerms.NONE));
 
@@ -425,7 +427,7 @@ class PeerBackupsTest {
   }
 
   @Test
-  void aFounderGetsItOnlyUntilItsMemberHasStarted() throws Exception {
+  void anInitialMemberGetsItOnlyUntilItsMemberHasStarted() throws Exception {
     etcdRuns = true;
     cluster = clusterWithN2At(List.of());
     peers.fetch(BALLOT, dir.resolve("late.db"), lacking, progress);

@@ -43,7 +43,7 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.standby.Standbys;
 
-/** Three founders, each with a store of its own, agree on what shapes a restore. */
+/** Three initial members, each with a store of its own, agree on what shapes a restore. */
 class RestoreTermsTest {
   private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
   private static final long TIMED = 28_857_600_000_000L;
@@ -66,7 +66,7 @@ class RestoreTermsTest {
     return new Ballot(
         1,
         "t-1",
-        nodes.stream().map(n -> n.founder).toList(),
+        nodes.stream().map(n -> n.initialMember).toList(),
         backup,
         0,
         time.toEpochMilli(),
@@ -98,7 +98,7 @@ class RestoreTermsTest {
     nodes.forEach(node -> node.silent = true);
 
     for (Node node : List.of(n1, n2)) {
-      node.restorer.prepare(ballot, node.founder.name());
+      node.restorer.prepare(ballot, node.initialMember.name());
 
       assertEquals(leases(20_000).strictly(), node.order.leases());
       assertEquals(Duration.ofSeconds(84), node.order.age());
@@ -146,7 +146,7 @@ class RestoreTermsTest {
   }
 
   @Test
-  void formerUsersGetThePasswordOfTheProposerOnAllFounders() throws Exception {
+  void formerUsersGetThePasswordOfTheProposerOnAllInitialMembers() throws Exception {
     nodes.forEach(node -> node.formerUsers = true);
 
     n2.restorer.prepare(n2.restorer.withTerms(n1.restorer.withTerms(proposal())), "n2");
@@ -155,7 +155,7 @@ class RestoreTermsTest {
   }
 
   @Test
-  void nothingIsDecidedWhileAFounderIsSilent() {
+  void nothingIsDecidedWhileAnInitialMemberIsSilent() {
     n3.silent = true;
 
     assertEquals(
@@ -164,7 +164,7 @@ class RestoreTermsTest {
   }
 
   @Test
-  void nothingIsDecidedWhileAFounderDoesNotKnowTheQuestion() {
+  void nothingIsDecidedWhileAnInitialMemberDoesNotKnowTheQuestion() {
     n3.starting = true;
 
     assertEquals(
@@ -201,7 +201,7 @@ class RestoreTermsTest {
 
   /** A node with its store and its etcd. */
   private final class Node implements QuestionsStub, BackupsStub, EtcdRestoreStub {
-    final Ballot.Founder founder;
+    final Ballot.InitialMember initialMember;
     final StoreRestorer restorer;
     final Map<String, Responder> answers = new HashMap<>();
     final Map<String, BytesResponder> bytes = new HashMap<>();
@@ -213,8 +213,8 @@ class RestoreTermsTest {
     Order order;
 
     Node(int number) {
-      founder = new Ballot.Founder("n" + number, "http://10.0.0." + number + ":2380");
-      NodeFiles files = new NodeFiles(dir.resolve(founder.name()));
+      initialMember = new Ballot.InitialMember("n" + number, "http://10.0.0." + number + ":2380");
+      NodeFiles files = new NodeFiles(dir.resolve(initialMember.name()));
       assertTrue(files.home().toFile().mkdirs());
       StoreRestorer.Peers peers =
           new StoreRestorer.Peers(this, Asker.CLUSTER, this::others, this::seen, () -> 0);
@@ -252,7 +252,8 @@ class RestoreTermsTest {
     List<NodeInfo> others() {
       return nodes.stream()
           .filter(node -> node != this)
-          .map(node -> PeerBackupsTest.node(node.founder, Optional.empty(), Optional.of(holds())))
+          .map(node ->
+              PeerBackupsTest.node(node.initialMember, Optional.empty(), Optional.of(holds())))
           .toList();
     }
 
@@ -260,7 +261,10 @@ class RestoreTermsTest {
     public CompletableFuture<Reply> ask(
         NodeInfo peer, String topic, String text, Duration timeout) {
       Node asked =
-          nodes.stream().filter(n -> n.founder.name().equals(peer.name())).findAny().orElseThrow();
+          nodes.stream()
+              .filter(n -> n.initialMember.name().equals(peer.name()))
+              .findAny()
+              .orElseThrow();
       return CompletableFuture.completedFuture(asked.reply(topic, text));
     }
 
@@ -343,7 +347,7 @@ class RestoreTermsTest {
 
     @Override
     public Optional<Bytes> login() {
-      return Optional.of(Bytes.of("hash of " + founder.name()));
+      return Optional.of(Bytes.of("hash of " + initialMember.name()));
     }
 
     @Override

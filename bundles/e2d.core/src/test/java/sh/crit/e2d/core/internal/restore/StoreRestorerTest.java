@@ -49,7 +49,7 @@ class StoreRestorerTest {
       new Ballot(
           1,
           "t-1",
-          List.of(new Ballot.Founder("n1", "http://10.0.0.1:2380")),
+          List.of(new Ballot.InitialMember("n1", "http://10.0.0.1:2380")),
           "b1",
           0,
           0,
@@ -136,7 +136,7 @@ class StoreRestorerTest {
     assertEquals("{\"backup\":\"b1\"}", Files.readString(marker));
   }
 
-  /** The result depends only on what all founders know, and on no local clock. */
+  /** The result depends only on what all initial members know, and on no local clock. */
   @ParameterizedTest
   @CsvSource({
     "0, 1970-01-01T00:00:00Z, PT0S",
@@ -189,8 +189,8 @@ class StoreRestorerTest {
     assertEquals(List.of(), rejected);
   }
 
-  private static Ballot.Founder founder(int number) {
-    return new Ballot.Founder("n" + number, "http://10.0.0." + number + ":2380");
+  private static Ballot.InitialMember initialMember(int number) {
+    return new Ballot.InitialMember("n" + number, "http://10.0.0." + number + ":2380");
   }
 
   @Test
@@ -208,7 +208,7 @@ class StoreRestorerTest {
 
   @Test
   void theEtcdOfAnotherNodeMayBeTooOld() throws Exception {
-    heard.add(PeerBackupsTest.node(founder(2), Optional.empty(), Optional.empty()));
+    heard.add(PeerBackupsTest.node(initialMember(2), Optional.empty(), Optional.empty()));
     StoreRestorer restorer = restorer();
     restorer.prove("b1");
     replies.put("storage-version", Reply.of(Outcome.UNKNOWN, "is of a former version"));

@@ -24,7 +24,7 @@ class FileStateStoreTest {
       new Ballot(
           3,
           "e2d-x-3",
-          List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
+          List.of(new Ballot.InitialMember("a", "http://127.0.0.1:2380")),
           "",
           0,
           0,
@@ -97,7 +97,7 @@ class FileStateStoreTest {
             RestoreTerms.NONE,
             RestoreTerms.NONE,
             new RestoreTerms(RestoreTerms.Replay.LATEST_TTL, 99, 5, "ab", 0, "")),
-        read.founding().votes().stream().map(Ballot::terms).toList());
+        read.bootstrap().votes().stream().map(Ballot::terms).toList());
     new FileStateStore(file).save(read);
     assertTrue(Files.readString(file).contains("\"schema\": 4"), "the highest that 1.1.0 reads");
     assertEquals(read, new FileStateStore(file).load());

@@ -99,7 +99,7 @@ class AuthenticationTest {
     try (cutOff;
         gone;
         EtcdClient client = client("root", "secret")) {
-      String both = cutOff.founder() + "," + gone.founder();
+      String both = cutOff.initialMember() + "," + gone.initialMember();
       cutOff.start("new", both, RealEtcd.STEADY);
       gone.start("new", both, RealEtcd.STEADY).awaitServing();
       cutOff.awaitServing();
@@ -159,7 +159,7 @@ class AuthenticationTest {
         RealEtcd c = new RealEtcd("c", dir, "http");
         RealEtcd absent = new RealEtcd("d", dir, "http");
         EtcdClient client = client("", "")) {
-      String all = String.join(",", b.founder(), c.founder(), absent.founder());
+      String all = String.join(",", b.initialMember(), c.initialMember(), absent.initialMember());
       b.start("new", all);
       c.start("new", all).awaitSettled();
       assumeTrue(client.cluster().status(c.clientUrl, TIME).version().startsWith("3.5."));
@@ -223,7 +223,7 @@ class AuthenticationTest {
   @Test
   void aLoginThatTakesLongerThanAnyCallSucceedsInTheEnd() throws Exception {
     etcd.stop();
-    etcd.start("new", etcd.founder(), "--bcrypt-cost=12").awaitServing();
+    etcd.start("new", etcd.initialMember(), "--bcrypt-cost=12").awaitServing();
     changePassword("slow");
     try (EtcdClient client = rootClient(Files.writeString(dir.resolve("pw"), "slow"))) {
       await()

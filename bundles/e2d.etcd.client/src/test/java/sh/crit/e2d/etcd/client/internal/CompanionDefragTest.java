@@ -70,7 +70,7 @@ class CompanionDefragTest {
     if (size > 1) {
       etcds.forEach(etcd -> etcd.with(RealEtcd.STEADY));
     }
-    String all = String.join(",", etcds.stream().map(RealEtcd::founder).toList());
+    String all = String.join(",", etcds.stream().map(RealEtcd::initialMember).toList());
     etcds.forEach(etcd -> etcd.start("new", all));
     etcds.forEach(RealEtcd::awaitServing);
     first = etcds.get(0);
@@ -248,7 +248,10 @@ class CompanionDefragTest {
     await().atMost(TIME).until(() -> !status().problems().isEmpty());
     // From 3.6 on, etcd reports its quota, and the client's is ignored.
     first.kill();
-    first.with("--quota-backend-bytes=" + QUOTA / 2).start("new", first.founder()).awaitServing();
+    first
+        .with("--quota-backend-bytes=" + QUOTA / 2)
+        .start("new", first.initialMember())
+        .awaitServing();
     client.close();
     client =
         new EtcdClient(
@@ -272,7 +275,7 @@ class CompanionDefragTest {
     etcds.add(learner);
     client.cluster().addLearner(List.of(first.clientUrl), learner.peerUrl, TIME);
     assertRefused("unreachable", () -> plan(reading()));
-    learner.start("existing", first.founder() + "," + learner.founder()).awaitServing();
+    learner.start("existing", first.initialMember() + "," + learner.initialMember()).awaitServing();
 
     PreparedOrder plan = plan(reading());
 

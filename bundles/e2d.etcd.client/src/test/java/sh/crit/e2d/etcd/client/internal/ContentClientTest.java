@@ -49,7 +49,7 @@ class ContentClientTest {
     for (String name : names) {
       started.add(new RealEtcd(name, dir, "http"));
     }
-    String all = started.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String all = started.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     started.forEach(etcd -> etcd.start("new", all, RealEtcd.STEADY));
     started.forEach(RealEtcd::awaitServing);
     await()
@@ -125,7 +125,7 @@ class ContentClientTest {
     assertEquals(1, prove(0, 11).keys(), "the newest revision exists, although it is compacted");
     // The member that did the compaction still has a hash from before it; others do not.
     started.get(0).kill();
-    started.get(0).start("new", started.get(0).founder()).awaitServing();
+    started.get(0).start("new", started.get(0).initialMember()).awaitServing();
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()

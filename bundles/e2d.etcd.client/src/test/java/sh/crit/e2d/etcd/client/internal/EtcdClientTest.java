@@ -59,7 +59,7 @@ class EtcdClientTest {
 
   private RealEtcd single() {
     RealEtcd etcd = etcd("a");
-    etcd.start("new", etcd.founder()).awaitServing();
+    etcd.start("new", etcd.initialMember()).awaitServing();
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
@@ -137,7 +137,7 @@ class EtcdClientTest {
     assertCode(
         ErrorCode.REFUSED_FOR_NOW, () -> client.cluster().promote(endpoints, learner.id(), TIME));
 
-    b.start("existing", a.founder() + "," + b.founder()).awaitServing();
+    b.start("existing", a.initialMember() + "," + b.initialMember()).awaitServing();
     await()
         .atMost(Duration.ofMinutes(2))
         .until(() -> client.cluster().status(b.clientUrl, TIME).learner() && knows(b, a));
@@ -211,7 +211,7 @@ class EtcdClientTest {
 
     a.kill();
     assertCode(ErrorCode.UNREACHABLE, () -> read(a));
-    a.start("new", a.founder()).awaitServing();
+    a.start("new", a.initialMember()).awaitServing();
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
@@ -239,7 +239,7 @@ class EtcdClientTest {
     RealEtcd a = etcd("a");
     RealEtcd b = etcd("b");
     RealEtcd c = etcd("c");
-    String all = a.founder() + "," + b.founder() + "," + c.founder();
+    String all = a.initialMember() + "," + b.initialMember() + "," + c.initialMember();
     started.forEach(etcd -> etcd.start("new", all));
     started.forEach(RealEtcd::awaitServing);
     await().atMost(Duration.ofMinutes(2)).ignoreExceptions().until(() -> read(a).leaderId() != 0);

@@ -51,7 +51,7 @@ class LastVoterTest {
   }
 
   private String listedMembers() {
-    return a.founder() + "," + b.founder();
+    return a.initialMember() + "," + b.initialMember();
   }
 
   private boolean isRemoved(Member member) throws E2dException {

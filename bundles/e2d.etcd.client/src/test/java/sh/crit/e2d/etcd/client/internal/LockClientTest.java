@@ -47,7 +47,7 @@ class LockClientTest {
   private void start(String... flags) {
     etcd = new RealEtcd("a", dir, "http");
     List.of(flags).forEach(etcd::with);
-    etcd.start("new", etcd.founder()).awaitServing();
+    etcd.start("new", etcd.initialMember()).awaitServing();
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()

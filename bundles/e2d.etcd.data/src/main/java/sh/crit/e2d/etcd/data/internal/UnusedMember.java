@@ -24,7 +24,7 @@ final class UnusedMember {
 
   private UnusedMember() {}
 
-  /** Reads the whole log. False unless it reaches back to the founding of an empty cluster. */
+  /** Reads the whole log. False unless it reaches back to the bootstrap of an empty cluster. */
   static boolean isProven(MemberFiles member) throws IOException, CorruptDataException {
     List<Segment> segments = MemberFiles.segments(member.logDirectory());
     if (segments.size() != 1 || segments.get(0).sequence() != 0) {

@@ -68,9 +68,10 @@ class KeptTailTest {
     for (String name : List.of("a", "b", "c")) {
       three.add(etcd(binaries, name));
     }
-    String founders = three.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String initialMembers =
+        three.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     for (RealEtcd etcd : three) {
-      etcd.start("new", founders, SLOW_ELECTIONS);
+      etcd.start("new", initialMembers, SLOW_ELECTIONS);
     }
     for (RealEtcd etcd : three) {
       etcd.awaitSettled();
@@ -139,7 +140,7 @@ class KeptTailTest {
       new TailKeeper(files, Clock.systemUTC(), (directory, bytes) -> {}).keep();
       assertTrue(inspect(alone.dataDir).isIntact());
     }
-    alone.start("existing", before.founder(), "--force-new-cluster=true");
+    alone.start("existing", before.initialMember(), "--force-new-cluster=true");
     return alone.awaitSettled();
   }
 
@@ -175,7 +176,7 @@ class KeptTailTest {
     assertEquals(left.clusterId(), kept.status().clusterId());
     kept.put("after", new byte[] {2});
     kept.kill();
-    kept.start("existing", kept.founder());
+    kept.start("existing", kept.initialMember());
     assertTrue(has(kept.awaitSettled(), "after"), "it continues like any other member");
     assertTrue(has(kept, "tail-second"));
   }
@@ -199,7 +200,7 @@ class KeptTailTest {
     assertTrue(has(kept, "tail"));
     kept.put("after", new byte[] {2});
     kept.kill();
-    kept.start("existing", kept.founder());
+    kept.start("existing", kept.initialMember());
     assertTrue(has(kept.awaitSettled(), "after"), "it continues like any other member");
     assertTrue(has(kept, "tail"));
   }

@@ -51,7 +51,9 @@ class LearnerAloneTest {
     RealEtcd learner = etcd(binaries, "learner");
     String address = "{\"peerURLs\":[\"" + learner.peerUrl + "\"],\"isLearner\":true}";
     voter.call("cluster/member/add", address);
-    learner.start("existing", voter.founder() + "," + learner.founder(), flags).awaitSettled();
+    learner
+        .start("existing", voter.initialMember() + "," + learner.initialMember(), flags)
+        .awaitSettled();
     voter.putMany("more", 30);
     long revision = voter.status().revision();
     await().atMost(TIMEOUT).until(() -> learner.status().revision() == revision);
@@ -83,7 +85,7 @@ class LearnerAloneTest {
         found.members().stream().anyMatch(m -> m.id() == found.memberId() && m.learner()),
         found.toString());
 
-    learner.start("existing", learner.founder(), "--force-new-cluster=true");
+    learner.start("existing", learner.initialMember(), "--force-new-cluster=true");
 
     assertTrue(learner.endsWithin(TIMEOUT), learner.logText());
     assertTrue(learner.logText().contains("panic: removed all voters"), learner.logText());
@@ -104,10 +106,10 @@ class LearnerAloneTest {
         "--skip-hash-check",
         "--data-dir=" + restored.dataDir,
         "--name=restored",
-        "--initial-cluster=" + restored.founder(),
+        "--initial-cluster=" + restored.initialMember(),
         "--initial-advertise-peer-urls=" + restored.peerUrl);
 
-    restored.start("existing", restored.founder()).awaitSettled();
+    restored.start("existing", restored.initialMember()).awaitSettled();
 
     String first = "{\"key\":\"" + RealEtcd.base64("key0") + "\"}";
     assertTrue(restored.call("kv/range", first).has("kvs"));

@@ -62,9 +62,9 @@ class RealClusterTest {
   private List<RealEtcd> foundTwo(EtcdBinaries binaries) throws Exception {
     RealEtcd first = member(binaries, "first");
     RealEtcd second = member(binaries, "second");
-    String founders = first.founder() + "," + second.founder();
-    first.start("new", founders, RealEtcd.STEADY);
-    second.start("new", founders, RealEtcd.STEADY);
+    String initialMembers = first.initialMember() + "," + second.initialMember();
+    first.start("new", initialMembers, RealEtcd.STEADY);
+    second.start("new", initialMembers, RealEtcd.STEADY);
     first.awaitSettled();
     second.awaitSettled();
     return List.of(first, second);
@@ -96,15 +96,19 @@ class RealClusterTest {
   @ParameterizedTest
   @MethodSource("versions")
   void everyMemberOfThreeWithALearnerKnowsAllOfThem(EtcdBinaries binaries) throws Exception {
-    List<RealEtcd> founders = foundTwo(binaries);
+    List<RealEtcd> initialMembers = foundTwo(binaries);
     RealEtcd third = member(binaries, "third");
-    addLearner(founders.get(0), third.peerUrl);
+    addLearner(initialMembers.get(0), third.peerUrl);
     third.start(
         "existing",
-        founders.get(0).founder() + "," + founders.get(1).founder() + "," + third.founder());
+        initialMembers.get(0).initialMember()
+            + ","
+            + initialMembers.get(1).initialMember()
+            + ","
+            + third.initialMember());
     third.awaitSettled();
-    founders.get(0).putMany("key", 5);
-    RealEtcd.Status told = founders.get(0).status();
+    initialMembers.get(0).putMany("key", 5);
+    RealEtcd.Status told = initialMembers.get(0).status();
     await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> third.status().revision() == told.revision());
@@ -124,7 +128,7 @@ class RealClusterTest {
             assertEquals(List.of(is.clientUrl), member.clientUrls());
           });
     }
-    assertNotEquals(inspect(founders.get(0)).memberId(), inspect(third).memberId());
+    assertNotEquals(inspect(initialMembers.get(0)).memberId(), inspect(third).memberId());
   }
 
   @ParameterizedTest
@@ -133,7 +137,7 @@ class RealClusterTest {
     RealEtcd first = member(binaries, "first").found().awaitSettled();
     RealEtcd second = member(binaries, "second");
     String id = addLearner(first, second.peerUrl).getAsJsonObject("member").get("ID").getAsString();
-    second.start("existing", first.founder() + "," + second.founder());
+    second.start("existing", first.initialMember() + "," + second.initialMember());
     second.awaitSettled();
     awaitDone(first, "cluster/member/promote", "{\"ID\":\"" + id + "\"}");
     second.awaitSettled();

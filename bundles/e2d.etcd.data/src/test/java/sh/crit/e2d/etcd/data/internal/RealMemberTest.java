@@ -255,7 +255,7 @@ class RealMemberTest {
           snapshot,
           "--name=solo",
           "--data-dir=" + etcd.dataDir,
-          "--initial-cluster=" + etcd.founder(),
+          "--initial-cluster=" + etcd.initialMember(),
           "--initial-advertise-peer-urls=" + etcd.peerUrl);
       List<Member> restored = inspect().members();
       assertEquals(

@@ -41,10 +41,10 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
  * their keys. A new database is written for that. In one that the writer does not know, a scratch
  * etcd revokes them.
  *
- * <p>Every founder of a cluster does this by itself, and all must end with the same revisions. So
- * the leases are revoked in the order of their IDs, and a scratch etcd's result is only used if
- * exactly these are missing: a lease that expired by itself would have taken a revision out of this
- * order.
+ * <p>Every initial member of a cluster does this by itself, and all must end with the same
+ * revisions. So the leases are revoked in the order of their IDs, and a scratch etcd's result is
+ * only used if exactly these are missing: a lease that expired by itself would have taken a
+ * revision out of this order.
  */
 final class LeaseExpiry {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeaseExpiry.class);
@@ -121,7 +121,7 @@ final class LeaseExpiry {
   private boolean restoredByWriter(Order order) throws E2dException {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
-      // Founders may have different quotas, so none decides whether old revisions stay.
+      // Initial members may have different quotas, so none decides whether old revisions stay.
       OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_ROOM;
       Optional<DirectWriter> known =
           writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
@@ -153,7 +153,7 @@ final class LeaseExpiry {
             false,
             order.into(),
             order.name(),
-            order.founders(),
+            order.initialMembers(),
             order.token(),
             order.bumpRevision(),
             Duration.ZERO,

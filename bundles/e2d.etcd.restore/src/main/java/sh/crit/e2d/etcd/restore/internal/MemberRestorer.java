@@ -97,7 +97,7 @@ final class MemberRestorer {
       throw refusal(into, "already exists; a restore never overwrites data");
     }
     requireReadable(order);
-    PeerNames.require(order.founders(), order.name());
+    PeerNames.require(order.initialMembers(), order.name());
     try (RestoreDirectory temporary = RestoreDirectory.beside(into)) {
       requireRoom(order, into);
       boolean bump =
@@ -125,7 +125,7 @@ final class MemberRestorer {
         .atInfo()
         .addKeyValue("database", order.database())
         .addKeyValue("directory", into)
-        .addKeyValue("founders", order.founders().size())
+        .addKeyValue("founders", order.initialMembers().size())
         .log("created the data of a new cluster from a database");
   }
 

@@ -76,8 +76,8 @@ record RestoreTool(Path path) {
     line.add("--name=" + order.name());
     line.add(
         "--initial-cluster="
-            + order.founders().stream()
-                .map(founder -> founder.name() + "=" + founder.peerUrl())
+            + order.initialMembers().stream()
+                .map(initialMember -> initialMember.name() + "=" + initialMember.peerUrl())
                 .collect(Collectors.joining(",")));
     line.add("--initial-cluster-token=" + order.token());
     line.add("--initial-advertise-peer-urls=" + ownPeerUrl(order));
@@ -96,12 +96,12 @@ record RestoreTool(Path path) {
     return run(List.of(path.toString(), "defrag", dataDirArgument(dataDir)), dataDir.getParent());
   }
 
-  /** A founder may be listed with one URL for each address family. */
+  /** An initial member may be listed with one URL for each address family. */
   private static String ownPeerUrl(Order order) throws E2dException {
     String urls =
-        order.founders().stream()
-            .filter(founder -> founder.name().equals(order.name()))
-            .map(founder -> founder.peerUrl())
+        order.initialMembers().stream()
+            .filter(initialMember -> initialMember.name().equals(order.name()))
+            .map(initialMember -> initialMember.peerUrl())
             .collect(Collectors.joining(","));
     if (urls.isEmpty()) {
       throw new E2dException(

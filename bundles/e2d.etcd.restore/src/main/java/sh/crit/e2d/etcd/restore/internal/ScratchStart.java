@@ -34,13 +34,15 @@ final class ScratchStart {
 
   /**
    * etcd derives its shortest lease and the timeout of requests from these. That lease is a minute,
-   * and must be no longer: every restore ends such leases, so founders agree whatever their pace.
+   * and must be no longer: every restore ends such leases, so initial members agree whatever their
+   * pace.
    */
   private static final List<String> PATIENT =
       List.of("--heartbeat-interval=4000", "--election-timeout=40000");
 
   /** A voter that never answers, because nobody can listen at its port. */
-  private static final Ballot.Founder ABSENT = new Ballot.Founder("absent", "https://127.0.0.1:0");
+  private static final Ballot.InitialMember ABSENT =
+      new Ballot.InitialMember("absent", "https://127.0.0.1:0");
 
   private final BinaryLocator etcd;
   private final MemberRestorer restorer;
@@ -70,7 +72,7 @@ final class ScratchStart {
             hashed,
             files.data(),
             ScratchProcess.NAME,
-            List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl)),
+            List.of(new Ballot.InitialMember(ScratchProcess.NAME, peerUrl)),
             token(),
             0,
             Duration.ZERO,
@@ -113,7 +115,8 @@ final class ScratchStart {
       throws E2dException, IOException, InterruptedException {
     ScratchFiles files = scratch.files();
     String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
-    List<Ballot.Founder> voters = List.of(new Ballot.Founder(ScratchProcess.NAME, peerUrl), ABSENT);
+    List<Ballot.InitialMember> voters =
+        List.of(new Ballot.InitialMember(ScratchProcess.NAME, peerUrl), ABSENT);
     restorer.restore(
         new Order(
             database,

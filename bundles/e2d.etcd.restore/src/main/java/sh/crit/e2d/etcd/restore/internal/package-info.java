@@ -1,9 +1,9 @@
 /**
  * Makes data of a new cluster from a backup, and serves a backup in a scratch etcd.
  *
- * <p><b>A restore</b> ({@link MemberRestorer}) uses etcd's own tool with name, founders and token.
- * So every node that restores the same database with the same founders and token creates a member
- * of the same new cluster.
+ * <p><b>A restore</b> ({@link MemberRestorer}) uses etcd's own tool with name, initial members and
+ * token. So every node that restores the same database with the same initial members and token
+ * creates a member of the same new cluster.
  *
  * <ol>
  *   <li>Before the tool runs, the target must be free, and the disk must have room for the database
@@ -19,7 +19,7 @@
  * the same place.
  *
  * <p><b>Leases age in a backup.</b> One that has expired since must not come back, or a lock could
- * have two holders. {@link LeaseExpiry} revokes them in a scratch etcd. All founders do so
+ * have two holders. {@link LeaseExpiry} revokes them in a scratch etcd. All initial members do so
  * separately and end with the same revisions.
  *
  * <p><b>A scratch etcd</b> ({@link ScratchRunner}) serves the decrypted content of a backup on

@@ -65,7 +65,7 @@ class AlarmTest {
     RealEtcd member = tiny("a");
     Path dataDir = dir.resolve("a");
     Path prepared = dataDir.resolve("e2d/restore");
-    List<Ballot.Founder> alone = List.of(new Ballot.Founder("a", member.peerUrl));
+    List<Ballot.InitialMember> alone = List.of(new Ballot.InitialMember("a", member.peerUrl));
     try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
       restorer.restore(
           new Order(
@@ -89,7 +89,7 @@ class AlarmTest {
       EtcdTools.etcdctl(member.clientUrl, "put", "/key/after", "x".repeat(100_000));
       fill(member);
       member.kill();
-      member.start("new", member.founder()).awaitServing();
+      member.start("new", member.initialMember()).awaitServing();
       assertTrue(alarms(member).contains(NO_SPACE), "etcd raises its alarm again");
     } finally {
       member.kill();

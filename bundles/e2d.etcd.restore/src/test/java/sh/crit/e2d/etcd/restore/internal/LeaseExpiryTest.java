@@ -92,15 +92,15 @@ class LeaseExpiryTest {
   }
 
   /**
-   * Each founder restores by itself, and then all start together. The first has the hash checked,
-   * so it uses a scratch etcd as earlier versions do.
+   * Each initial member restores by itself, and then all start together. The first has the hash
+   * checked, so it uses a scratch etcd as earlier versions do.
    */
   private List<RealEtcd> restored(Duration age, String... names) throws Exception {
     for (String name : names) {
       started.add(new RealEtcd(name, dir, "http"));
     }
-    List<Ballot.Founder> founders =
-        started.stream().map(m -> new Ballot.Founder(m.name, m.peerUrl)).toList();
+    List<Ballot.InitialMember> initialMembers =
+        started.stream().map(m -> new Ballot.InitialMember(m.name, m.peerUrl)).toList();
     for (RealEtcd member : started) {
       Path dataDir = dir.resolve(member.name);
       Path prepared = dataDir.resolve("e2d/restore/prepared");
@@ -112,7 +112,7 @@ class LeaseExpiryTest {
                 first,
                 prepared,
                 member.name,
-                founders,
+                initialMembers,
                 "fresh",
                 1000,
                 age,
@@ -125,7 +125,7 @@ class LeaseExpiryTest {
         restorer.adopt(prepared);
       }
     }
-    String all = started.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String all = started.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     started.forEach(member -> member.start("new", all));
     started.forEach(RealEtcd::awaitServing);
     return started;
@@ -139,7 +139,7 @@ class LeaseExpiryTest {
   }
 
   @Test
-  void foundersThatRestoreSeparatelyAgreeOnExpiredLeases() throws Exception {
+  void initialMembersThatRestoreSeparatelyAgreeOnExpiredLeases() throws Exception {
     FileTime before = Files.getLastModifiedTime(shared);
     Set<EtcdTools.Content> contents = new HashSet<>();
     for (RealEtcd member : restored(AGE, "a", "b", "c")) {
@@ -153,7 +153,7 @@ class LeaseExpiryTest {
         before, Files.getLastModifiedTime(shared), "the backup may be on a read-only disk");
   }
 
-  /** The first founder uses a scratch etcd, and the others the writer. */
+  /** The first initial member uses a scratch etcd, and the others the writer. */
   @Test
   void whatIsKnownOfSingleLeasesOverrulesTheAge() throws Exception {
     known =

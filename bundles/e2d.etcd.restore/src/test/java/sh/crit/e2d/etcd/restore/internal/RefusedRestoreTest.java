@@ -144,7 +144,7 @@ class RefusedRestoreTest {
             true,
             into(),
             "b",
-            List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
+            List.of(new Ballot.InitialMember("a", "http://127.0.0.1:2380")),
             "token",
             0,
             Duration.ZERO,

@@ -46,7 +46,7 @@ final class RestoreBench {
   /** Starts an etcd with some keys, some of them deleted, and a partly compacted history. */
   static RealEtcd source(Path dir) throws IOException, InterruptedException {
     RealEtcd etcd = new RealEtcd("source", dir, "http");
-    etcd.start("new", etcd.founder()).awaitServing();
+    etcd.start("new", etcd.initialMember()).awaitServing();
     for (int i = 0; i < 30; i++) {
       EtcdTools.etcdctl(etcd.clientUrl, "put", "/key/" + i % 20, "value ".repeat(100) + i);
     }
@@ -63,7 +63,7 @@ final class RestoreBench {
         hashed,
         into,
         "a",
-        List.of(new Ballot.Founder("a", "http://127.0.0.1:2380")),
+        List.of(new Ballot.InitialMember("a", "http://127.0.0.1:2380")),
         "token",
         0,
         Duration.ZERO,

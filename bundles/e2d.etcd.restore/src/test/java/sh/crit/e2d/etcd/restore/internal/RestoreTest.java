@@ -64,8 +64,8 @@ class RestoreTest {
 
   /** Restores for each node, moves the data into place, and starts all. */
   private void restoreAndStart(List<RealEtcd> members, long bump) throws Exception {
-    List<Ballot.Founder> founders =
-        members.stream().map(m -> new Ballot.Founder(m.name, m.peerUrl)).toList();
+    List<Ballot.InitialMember> initialMembers =
+        members.stream().map(m -> new Ballot.InitialMember(m.name, m.peerUrl)).toList();
     for (RealEtcd member : members) {
       Path dataDir = dir.resolve(member.name);
       Path prepared = dataDir.resolve("e2d/restore/prepared");
@@ -76,7 +76,7 @@ class RestoreTest {
                 true,
                 prepared,
                 member.name,
-                founders,
+                initialMembers,
                 "fresh",
                 bump,
                 Duration.ZERO,
@@ -88,7 +88,7 @@ class RestoreTest {
       }
       assertEquals(List.of(), RestoreBench.names(prepared.getParent()));
     }
-    String all = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    String all = members.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     members.forEach(member -> member.start("new", all, RealEtcd.STEADY));
     members.forEach(RealEtcd::awaitServing);
   }
@@ -132,7 +132,8 @@ class RestoreTest {
   private RealEtcd restoredAlone(String name, long bump, long revision) throws Exception {
     RealEtcd member = new RealEtcd(name, dir, "http");
     started.add(member);
-    List<Ballot.Founder> founders = List.of(new Ballot.Founder(name, member.peerUrl));
+    List<Ballot.InitialMember> initialMembers =
+        List.of(new Ballot.InitialMember(name, member.peerUrl));
     try (EtcdRestorer restorer = RestoreBench.restorer(dir.resolve("node"))) {
       restorer.restore(
           new Order(
@@ -140,7 +141,7 @@ class RestoreTest {
               true,
               member.dataDir,
               name,
-              founders,
+              initialMembers,
               "fresh",
               bump,
               Duration.ZERO,

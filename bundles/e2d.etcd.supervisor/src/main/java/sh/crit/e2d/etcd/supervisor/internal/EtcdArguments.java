@@ -58,8 +58,8 @@ final class EtcdArguments {
 
   /**
    * A restart also passes the initial state, although etcd ignores it when it finds its log.
-   * Without this flag, an etcd whose log is lost would found a new cluster beside its old one. With
-   * it, such an etcd refuses to start.
+   * Without this flag, an etcd whose log is lost would bootstrap a new cluster beside its old one.
+   * With it, such an etcd refuses to start.
    */
   private static List<String> cluster(EtcdLaunch launch) {
     List<String> flags = new ArrayList<>();
@@ -72,7 +72,7 @@ final class EtcdArguments {
       flags.add(
           "--initial-cluster="
               + launch.initialCluster().stream()
-                  .map(founder -> founder.name() + "=" + founder.peerUrl())
+                  .map(initialMember -> initialMember.name() + "=" + initialMember.peerUrl())
                   .collect(Collectors.joining(",")));
       flags.add("--initial-cluster-token=" + launch.token());
     }

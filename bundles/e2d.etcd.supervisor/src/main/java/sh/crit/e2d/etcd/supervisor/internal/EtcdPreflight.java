@@ -100,7 +100,7 @@ final class EtcdPreflight {
     }
   }
 
-  /** etcd would found a new cluster on member data without a log, so a restart requires one. */
+  /** etcd would bootstrap a new cluster on member data without a log, so a restart requires one. */
   private void memberData(EtcdLaunch.Mode mode) throws IOException, E2dException {
     Path member = settings.files().member();
     boolean present = Files.exists(member);

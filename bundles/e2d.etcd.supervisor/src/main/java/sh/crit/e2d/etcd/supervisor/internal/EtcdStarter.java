@@ -60,7 +60,7 @@ final class EtcdStarter {
     EtcdSelector selector = program.selector();
     EtcdBinary binary =
         switch (launch.mode()) {
-          case FOUND -> selector.founding(settings.flags());
+          case FOUND -> selector.bootstrap(settings.flags());
           case JOIN -> selector.joining(launch.clusterVersion());
           case RESTART, RECOVER -> selector.nextOnData();
         };

@@ -28,7 +28,7 @@ final class RestartFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
   private static final String STATE = "--initial-cluster-state=";
 
-  /** Flags of a founder, of a member that joined, and of one that continued alone. */
+  /** Flags of an initial member, of a member that joined, and of one that continued alone. */
   private static final Set<String> OF_FIRST_START =
       Set.of("--initial-cluster", "--initial-cluster-token", "--force-new-cluster");
 

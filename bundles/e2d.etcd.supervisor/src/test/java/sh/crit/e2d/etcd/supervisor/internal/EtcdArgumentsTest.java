@@ -21,10 +21,10 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 class EtcdArgumentsTest {
-  private static final List<Ballot.Founder> FOUNDERS =
+  private static final List<Ballot.InitialMember> INITIAL_MEMBERS =
       List.of(
-          new Ballot.Founder("a", "https://10.0.0.1:2380"),
-          new Ballot.Founder("b", "https://10.0.0.2:2380"));
+          new Ballot.InitialMember("a", "https://10.0.0.1:2380"),
+          new Ballot.InitialMember("b", "https://10.0.0.2:2380"));
 
   private static List<String> line(String version, Mode mode, TlsFiles server, TlsFiles peer)
       throws Exception {
@@ -56,7 +56,7 @@ class EtcdArgumentsTest {
         new EtcdBinary(
             Path.of("/bin/etcd"), "", EtcdVersion.find("etcd Version: " + version).orElseThrow());
     return EtcdArguments.of(
-        binary, settings, new EtcdLaunch("a", mode, FOUNDERS, "token", false, ""));
+        binary, settings, new EtcdLaunch("a", mode, INITIAL_MEMBERS, "token", false, ""));
   }
 
   private static TlsFiles none(String side) {
@@ -64,7 +64,7 @@ class EtcdArgumentsTest {
   }
 
   @Test
-  void passesTheClusterToFoundersAndJoiningMembers() throws Exception {
+  void passesTheClusterToInitialMembersAndJoiningMembers() throws Exception {
     List<String> found = line("3.5.30", Mode.FOUND, none("server"), none("peer"));
     assertEquals("/bin/etcd", found.get(0));
     assertTrue(found.contains("--data-dir=/data"));
@@ -99,7 +99,7 @@ class EtcdArgumentsTest {
   }
 
   @Test
-  void aRestartNeverFoundsACluster() throws Exception {
+  void aRestartNeverBootstrapsACluster() throws Exception {
     List<String> line = line("3.5.30", Mode.RESTART, none("server"), none("peer"));
     assertTrue(line.contains("--initial-cluster-state=existing"));
     assertTrue(line.stream().noneMatch(flag -> flag.startsWith("--initial-cluster=")));

@@ -134,7 +134,7 @@ class EtcdExitTest {
   }
 
   @Test
-  void foundingAgainWithoutDataAndJoiningWithoutBeingAdded() throws Exception {
+  void bootstrapAgainWithoutDataAndJoiningWithoutBeingAdded() throws Exception {
     List<TestNode> cluster = cluster();
     TestNode wiped = cluster.get(2);
     end(wiped);

@@ -240,18 +240,19 @@ class EtcdSupervisorTest {
 
   /** The names of the domain "invalid" never resolve. */
   @Test
-  void foundsNoClusterWhosePeersItCannotResolve() throws Exception {
-    List<Ballot.Founder> founders =
+  void bootstrapsNoClusterWhosePeersItCannotResolve() throws Exception {
+    List<Ballot.InitialMember> initialMembers =
         List.of(
-            new Ballot.Founder(node.name, node.peerUrl),
-            new Ballot.Founder("n2", "http://n2.invalid:2380"));
+            new Ballot.InitialMember(node.name, node.peerUrl),
+            new Ballot.InitialMember("n2", "http://n2.invalid:2380"));
 
     E2dException refusal =
         assertThrows(
             E2dException.class,
             () ->
                 node.supervisor()
-                    .start(new EtcdLaunch(node.name, Mode.FOUND, founders, "token", false, "")));
+                    .start(
+                        new EtcdLaunch(node.name, Mode.FOUND, initialMembers, "token", false, "")));
 
     assertEquals(ErrorCode.REFUSED_FOR_NOW, refusal.code());
     assertTrue(refusal.getMessage().contains("n2.invalid"), refusal.getMessage());

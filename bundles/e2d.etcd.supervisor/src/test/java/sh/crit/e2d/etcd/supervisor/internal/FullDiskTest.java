@@ -134,7 +134,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aFoundingNeedsRoomForTheFirstFileOfItsLog() throws Exception {
+  void aBootstrapNeedsRoomForTheFirstFileOfItsLog() throws Exception {
     disk = TinyDisk.of(40, dir);
     node = new TestNode("a", disk.root().resolve("data"));
 

@@ -45,8 +45,8 @@ class PeerPortTest {
 
   private EtcdSupervisor start() throws Exception {
     EtcdSupervisor supervisor = node.supervisor();
-    List<Ballot.Founder> alone =
-        List.of(new Ballot.Founder("n1", node.settings().advertisePeer().text()));
+    List<Ballot.InitialMember> alone =
+        List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
     supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", false, ""));
     node.awaitServing();
     return supervisor;

@@ -45,10 +45,11 @@ class PemCopiesTest {
     String first = spoil(pki.cert("server"));
     Files.setPosixFilePermissions(pki.key("peer"), PosixFilePermissions.fromString("rw-r-----"));
 
-    Ballot.Founder founder = new Ballot.Founder("a", node.settings().advertisePeer().text());
+    Ballot.InitialMember initialMember =
+        new Ballot.InitialMember("a", node.settings().advertisePeer().text());
     EtcdSupervisor supervisor = node.supervisor();
     supervisor.start(
-        new EtcdLaunch("a", EtcdLaunch.Mode.FOUND, List.of(founder), "token", false, ""));
+        new EtcdLaunch("a", EtcdLaunch.Mode.FOUND, List.of(initialMember), "token", false, ""));
     node.awaitServing();
 
     Path copies = node.files.home().resolve("tls");

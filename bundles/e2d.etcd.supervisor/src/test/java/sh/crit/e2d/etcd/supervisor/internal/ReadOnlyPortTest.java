@@ -70,8 +70,8 @@ class ReadOnlyPortTest {
 
   private void start() throws Exception {
     supervisor = node.supervisor();
-    List<Ballot.Founder> alone =
-        List.of(new Ballot.Founder("n1", node.settings().advertisePeer().text()));
+    List<Ballot.InitialMember> alone =
+        List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
     supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", true, ""));
     node.awaitServing();
     asNode("put", "key", "value");

@@ -109,7 +109,7 @@ class RecoverTest {
   void freesAReleasedLockAndMovesOtherKeysOfAnUnrenewedLease(boolean full) throws Exception {
     RealEtcd before = new RealEtcd("data", dir, "http");
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
-      String url = before.start("existing", before.founder()).awaitServing().clientUrl;
+      String url = before.start("existing", before.initialMember()).awaitServing().clientUrl;
       LeaseCalls calls = new LeaseCalls(url, channels, Duration.ofSeconds(30));
       calls.grant(7, 600);
       calls.grant(8, 600);
@@ -119,7 +119,10 @@ class RecoverTest {
       }
       if (full) {
         before.kill();
-        before.with("--quota-backend-bytes=1").start("existing", before.founder()).awaitServing();
+        before
+            .with("--quota-backend-bytes=1")
+            .start("existing", before.initialMember())
+            .awaitServing();
         assertThrows(AssertionError.class, () -> TestNode.etcdctlAt(url, "put", "more", "refused"));
         assertTrue(TestNode.etcdctlAt(url, "alarm", "list").contains("NOSPACE"));
       }
@@ -169,7 +172,7 @@ class RecoverTest {
     new PendingRecovery(LastSessions.NONE, Optional.empty()).save(node.files);
     RealEtcd left = new RealEtcd("data", dir, "http").with(UpgradeSnapshot.EAGER);
     try {
-      left.start("existing", left.founder()).awaitServing();
+      left.start("existing", left.initialMember()).awaitServing();
 
       node.supervisor().start(node.launch(Mode.RESTART));
 
@@ -230,7 +233,7 @@ class RecoverTest {
     DataTree.addHalfRecord(segment);
     RealEtcd plain = new RealEtcd("data", dir, "http").with("--force-new-cluster=true");
     try {
-      plain.start("existing", plain.founder()).awaitServing();
+      plain.start("existing", plain.initialMember()).awaitServing();
     } finally {
       plain.kill();
     }

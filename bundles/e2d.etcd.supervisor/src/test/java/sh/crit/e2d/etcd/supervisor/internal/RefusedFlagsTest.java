@@ -183,7 +183,7 @@ class RefusedFlagsTest {
   }
 
   @Test
-  void neitherFoundsWithoutAFlagNorJoinsWithoutAGuard() throws Exception {
+  void neitherBootstrapsWithoutAFlagNorJoinsWithoutAGuard() throws Exception {
     configure("--no-such=1");
     assertThrows(E2dException.class, () -> serve(Mode.FOUND));
     etcd.program().versionToJoin("");

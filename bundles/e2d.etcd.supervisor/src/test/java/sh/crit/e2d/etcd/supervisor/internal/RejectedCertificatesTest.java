@@ -73,7 +73,7 @@ class RejectedCertificatesTest {
   }
 
   private void start(boolean readOnly) throws Exception {
-    var alone = List.of(new Ballot.Founder("n1", node.settings().advertisePeer().text()));
+    var alone = List.of(new Ballot.InitialMember("n1", node.settings().advertisePeer().text()));
     supervisor = node.supervisor();
     supervisor.start(new EtcdLaunch("n1", EtcdLaunch.Mode.FOUND, alone, "token", readOnly, ""));
     node.awaitServing();

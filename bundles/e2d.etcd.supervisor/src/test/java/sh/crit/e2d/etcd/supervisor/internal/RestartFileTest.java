@@ -34,9 +34,9 @@ class RestartFileTest {
     return new RestartPermit(1, 2, node.peerUrl, List.of());
   }
 
-  /** The flags of a founder would make an etcd without its log found another cluster. */
+  /** The flags of an initial member would make an etcd without its log found another cluster. */
   @Test
-  void aFounderRunsAgainWithTheRecordedCommand() throws Exception {
+  void anInitialMemberRunsAgainWithTheRecordedCommand() throws Exception {
     node = new TestNode("a", dir.resolve("data"));
     EtcdSupervisor supervisor = node.serving();
     supervisor.permitRestart(permit());

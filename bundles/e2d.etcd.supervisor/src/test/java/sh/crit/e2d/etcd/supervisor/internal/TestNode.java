@@ -102,12 +102,12 @@ final class TestNode {
   }
 
   EtcdLaunch launch(EtcdLaunch.Mode mode, TestNode... others) {
-    List<Ballot.Founder> founders = new ArrayList<>();
-    founders.add(new Ballot.Founder(name, peerUrl));
+    List<Ballot.InitialMember> initialMembers = new ArrayList<>();
+    initialMembers.add(new Ballot.InitialMember(name, peerUrl));
     for (TestNode other : others) {
-      founders.add(new Ballot.Founder(other.name, other.peerUrl));
+      initialMembers.add(new Ballot.InitialMember(other.name, other.peerUrl));
     }
-    return new EtcdLaunch(name, mode, founders, "token", false, "");
+    return new EtcdLaunch(name, mode, initialMembers, "token", false, "");
   }
 
   /** Starts a cluster of one and waits until it serves. */

@@ -77,11 +77,11 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the etcd that founds a cluster.
+   * Returns the etcd that bootstraps a cluster.
    *
    * @throws E2dException ETCD_MISSING
    */
-  public EtcdBinary founding(List<String> flags) throws E2dException {
+  public EtcdBinary bootstrap(List<String> flags) throws E2dException {
     return unlessReplaced(configured.forNewCluster(flags));
   }
 

@@ -15,8 +15,8 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The version that restored data starts with, if its cluster was upgraded after the backup. It is a
- * file beside the database, so for etcd that start is an ordinary upgrade. Founders that choose
- * differently are therefore just a cluster of mixed versions.
+ * file beside the database, so for etcd that start is an ordinary upgrade. Initial members that
+ * choose differently are therefore just a cluster of mixed versions.
  */
 public final class KeptVersion {
 

@@ -8,7 +8,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 
-/** The names by which the founders of a cluster know each other. */
+/** The names by which the initial members of a cluster know each other. */
 public final class PeerNames {
   private PeerNames() {}
 
@@ -19,11 +19,12 @@ public final class PeerNames {
    * @param own the member name of this node
    * @throws E2dException REFUSED_FOR_NOW
    */
-  public static void require(List<Ballot.Founder> founders, String own) throws E2dException {
+  public static void require(List<Ballot.InitialMember> initialMembers, String own)
+      throws E2dException {
     List<String> unknown =
-        founders.stream()
-            .filter(founder -> !founder.name().equals(own))
-            .map(founder -> URI.create(founder.peerUrl()).getHost())
+        initialMembers.stream()
+            .filter(initialMember -> !initialMember.name().equals(own))
+            .map(initialMember -> URI.create(initialMember.peerUrl()).getHost())
             .filter(host -> host != null && !resolves(host))
             .toList();
     if (!unknown.isEmpty()) {

@@ -74,8 +74,8 @@ class EtcdSelectorTest {
   @Test
   void aNewClusterGetsTheDefaultOrAnOlderOneThatAcceptsItsFlags() throws Exception {
     assertEquals("3.6.17", selector.next().version().text());
-    assertEquals("3.6.17", selector.founding(List.of()).version().text());
-    assertEquals("3.5.30", selector.founding(List.of("--enable-v2=true")).version().text());
+    assertEquals("3.6.17", selector.bootstrap(List.of()).version().text());
+    assertEquals("3.5.30", selector.bootstrap(List.of("--enable-v2=true")).version().text());
   }
 
   @ParameterizedTest

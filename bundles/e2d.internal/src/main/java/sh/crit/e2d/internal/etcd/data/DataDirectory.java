@@ -21,8 +21,8 @@ public interface DataDirectory {
   DataDescriptor inspect();
 
   /**
-   * Whether the log proves that this member was founded empty, was always alone, and never took a
-   * write of any kind. False in doubt. No etcd may be using the directory.
+   * Whether the log proves that this member was bootstrapped empty, was always alone, and never
+   * took a write of any kind. False in doubt. No etcd may be using the directory.
    */
   boolean isUnused();
 

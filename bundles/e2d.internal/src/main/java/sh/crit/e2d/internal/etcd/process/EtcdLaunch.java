@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 public record EtcdLaunch(
     String name,
     Mode mode,
-    List<Ballot.Founder> initialCluster,
+    List<Ballot.InitialMember> initialCluster,
     String token,
     boolean readOnly,
     String clusterVersion) {

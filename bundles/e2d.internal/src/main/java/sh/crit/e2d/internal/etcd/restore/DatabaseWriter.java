@@ -40,7 +40,10 @@ public interface DatabaseWriter extends EtcdChanges.Replay {
 
   /** What becomes of values that were overwritten or deleted. */
   enum OldRevisions {
-    /** They are compacted. The founders of a cluster need this, because their quotas may differ. */
+    /**
+     * They are compacted. The initial members of a cluster need this, because their quotas may
+     * differ.
+     */
     DROP,
     /** They are kept if the database then leaves room in the quota of this node's etcd. */
     KEEP_IF_ROOM

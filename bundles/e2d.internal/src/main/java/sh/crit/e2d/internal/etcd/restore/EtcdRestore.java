@@ -114,14 +114,14 @@ public interface EtcdRestore {
    * @param hashed whether the database has etcd's hash at its end, which is checked then
    * @param into the etcd data directory to create; must not exist
    * @param name this node's member name
-   * @param founders all members of the new cluster, this node among them
+   * @param initialMembers all members of the new cluster, this node among them
    * @param token a new one for each restore, so that members of two restores never connect
    * @param bumpRevision added to the revision, so that clients that watched the lost cluster never
    *     see a revision twice; all older revisions are marked as compacted. 0 to leave the revision,
    *     and if the tool does not support it
    * @param age the age of the database. Leases that had less time to live have expired by now: they
    *     are revoked, and their keys deleted, before the data is created. Zero leaves all leases as
-   *     they are, unless some are known. All founders of a cluster need the same age
+   *     they are, unless some are known. All initial members of a cluster need the same age
    * @param revision the revision that the data gets, with any tool, and up to which it counts as
    *     compacted. Only a database that has reached it already gets the bump instead. 0 for none
    * @param leases overrules the age for single leases
@@ -134,7 +134,7 @@ public interface EtcdRestore {
       boolean hashed,
       Path into,
       String name,
-      List<Ballot.Founder> founders,
+      List<Ballot.InitialMember> initialMembers,
       String token,
       long bumpRevision,
       Duration age,
@@ -143,7 +143,7 @@ public interface EtcdRestore {
       long index,
       Optional<Bytes> login) {
     public Order {
-      founders = List.copyOf(founders);
+      initialMembers = List.copyOf(initialMembers);
       Objects.requireNonNull(age, "age");
       Objects.requireNonNull(leases, "leases");
     }

@@ -152,8 +152,8 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
   }
 
   /**
-   * The form in which founders send it to each other. Unrenewed keys precede their lease as an
-   * expired one with the ID 0, as 1.1.0 expects.
+   * The form in which initial members send it to each other. Unrenewed keys precede their lease as
+   * an expired one with the ID 0, as 1.1.0 expects.
    */
   public byte[] toBytes() {
     List<Lease> entries = new ArrayList<>();

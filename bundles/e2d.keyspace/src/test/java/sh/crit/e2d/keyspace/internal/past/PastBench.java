@@ -240,7 +240,7 @@ public final class PastBench implements AutoCloseable {
             stored(backup + ".db").toString(),
             "--data-dir=" + next.dataDir,
             "--name=second",
-            "--initial-cluster=" + next.founder(),
+            "--initial-cluster=" + next.initialMember(),
             "--initial-advertise-peer-urls=" + next.peerUrl);
     next.tool("etcdutl", Stream.concat(line, Stream.of(flags)).toArray(String[]::new));
     start(next);

@@ -30,8 +30,8 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
- * A start that shows the JVM which classes are needed, for its shared class archive. It founds a
- * cluster of one node on the loopback address, kills its etcd so that it is restarted as after a
+ * A start that shows the JVM which classes are needed, for its shared class archive. It bootstraps
+ * a cluster of one node on the loopback address, kills its etcd so that it is restarted as after a
  * power cycle, and stops gracefully. The node has TLS, a store and discovery, because each brings
  * many classes. Leaves no files behind.
  *
@@ -62,7 +62,7 @@ public final class ArchiveTraining {
   }
 
   /**
-   * Runs a node from its founding to its end.
+   * Runs a node from its bootstrap to its end.
    *
    * @throws E2dException if it does not serve, or does not stop
    */
@@ -172,9 +172,9 @@ public final class ArchiveTraining {
   private static void train(NodeFiles files) {
     ControlClient client = new ControlClient(files);
     try {
-      long founded = awaitServing(client, 0);
-      ProcessHandle.of(founded).ifPresent(ProcessHandle::destroyForcibly);
-      awaitServing(client, founded);
+      long bootstrapped = awaitServing(client, 0);
+      ProcessHandle.of(bootstrapped).ifPresent(ProcessHandle::destroyForcibly);
+      awaitServing(client, bootstrapped);
       awaitPermit(files);
       client.shutdown();
     } catch (E2dException | InterruptedException | RuntimeException e) {

@@ -250,7 +250,7 @@ public record StateExporter(
   }
 
   private static EtcdRestore.Order order(Terms terms, Path fetched, NodeFiles data, String token) {
-    Ballot.Founder alone = Unpacker.ALONE;
+    Ballot.InitialMember alone = Unpacker.ALONE;
     return new EtcdRestore.Order(
         fetched,
         false,

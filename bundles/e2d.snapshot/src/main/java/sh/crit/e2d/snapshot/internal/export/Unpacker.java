@@ -53,7 +53,8 @@ public final class Unpacker {
   private static final String OPERATION = "snapshot.unpack";
 
   /** Name and peer URL of an etcd that was started without flags. */
-  static final Ballot.Founder ALONE = new Ballot.Founder("default", "http://localhost:2380");
+  static final Ballot.InitialMember ALONE =
+      new Ballot.InitialMember("default", "http://localhost:2380");
 
   private final Fetcher fetcher;
   private final Points points;

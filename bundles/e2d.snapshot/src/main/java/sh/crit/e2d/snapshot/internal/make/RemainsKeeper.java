@@ -106,8 +106,9 @@ public record RemainsKeeper(
   }
 
   /**
-   * A founder that still waits for the others has only entries of the first term, and a learner may
-   * not have come as far as its own admission. Neither has anything that could be missed.
+   * An initial member that still waits for the others has only entries of the first term, and a
+   * learner may not have come as far as its own admission. Neither has anything that could be
+   * missed.
    */
   private static boolean hasTakenPart(Applied at) {
     return at.term() > 1 && at.admitted();

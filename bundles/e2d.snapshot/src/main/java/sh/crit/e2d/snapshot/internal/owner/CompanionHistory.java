@@ -27,8 +27,8 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 
 /**
  * Tells whether a companion's etcd continues the history that restores use. Its ID does not,
- * because etcd derives that from the addresses of the founders. A cluster that has gone back soon
- * reaches its former revision again, so the answer is kept in a file. One thread at a time.
+ * because etcd derives that from the addresses of the initial members. A cluster that has gone back
+ * soon reaches its former revision again, so the answer is kept in a file. One thread at a time.
  */
 public final class CompanionHistory implements HistoryWitness {
 
@@ -123,7 +123,8 @@ public final class CompanionHistory implements HistoryWitness {
     } else if (decided instanceof HistoryRelation.Diverged) {
       note(head.get(), seen);
     } else if (!(decided instanceof HistoryRelation.Unknown)) {
-      // A wiped founder may be read for a moment before the changes show that it has gone back.
+      // A wiped initial member may be read for a moment before the changes show that it has gone
+      // back.
       Set<Long> now = members();
       Set<Long> members = known().members().containsAll(now) ? known().members() : now;
       saved.set(new Known(id, timeline(head.get()), "", 0, 0, members, null));

@@ -26,8 +26,8 @@ final class CopyOffers implements Backups {
   private volatile Backups asked;
 
   /**
-   * The source's state stays on offer until it fails. The original goes on writing, and founders
-   * that kept finding a newer state would begin again and again.
+   * The source's state stays on offer until it fails. The original goes on writing, and initial
+   * members that kept finding a newer state would begin again and again.
    */
   private volatile Optional<Offer> kept = Optional.empty();
 

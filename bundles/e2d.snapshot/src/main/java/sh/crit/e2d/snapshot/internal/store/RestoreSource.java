@@ -32,7 +32,7 @@ public record RestoreSource(KnownStore own, KnownStore source) {
 
   /**
    * Whether a state is read from the source. That does not end with the cluster's first backup,
-   * because a slow founder may still need it.
+   * because a slow initial member may still need it.
    *
    * @param id ID or ID@REVISION; empty for the newest
    */

@@ -69,8 +69,9 @@ final class RemainsBench implements AutoCloseable {
 
   List<RealEtcd> three() {
     List<RealEtcd> all = List.of(member("a"), member("b"), member("c"));
-    String founders = all.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    all.forEach(etcd -> etcd.start("new", founders));
+    String initialMembers =
+        all.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
+    all.forEach(etcd -> etcd.start("new", initialMembers));
     all.forEach(RealEtcd::awaitSettled);
     return all;
   }
@@ -185,7 +186,7 @@ final class RemainsBench implements AutoCloseable {
                 hashed,
                 etcd.dataDir,
                 etcd.name,
-                List.of(new Ballot.Founder(etcd.name, etcd.peerUrl)),
+                List.of(new Ballot.InitialMember(etcd.name, etcd.peerUrl)),
                 etcd.name,
                 0,
                 Duration.ZERO,

@@ -204,7 +204,7 @@ class RemainsTest {
     RealEtcd learner = bench.member("learner");
     bench.storeRemains(learner);
     voter.etcdctl("member", "add", "learner", "--learner", "--peer-urls=" + learner.peerUrl);
-    learner.start("existing", voter.founder() + "," + learner.founder()).awaitSettled();
+    learner.start("existing", voter.initialMember() + "," + learner.initialMember()).awaitSettled();
     RemainsBench.write("new", List.of(voter, learner));
     String keys = bench.keys(voter);
     voter.kill();
@@ -309,13 +309,13 @@ class RemainsTest {
   }
 
   @Test
-  void aFounderThatWaitsForTheOthersStoresNothing() throws Exception {
+  void anInitialMemberThatWaitsForTheOthersStoresNothing() throws Exception {
     RealEtcd former = backedUp();
     former.stop();
-    RealEtcd founder = bench.member("founder");
-    List<Ballot.Founder> founders =
-        Stream.of(founder, bench.member("late"))
-            .map(etcd -> new Ballot.Founder(etcd.name, etcd.peerUrl))
+    RealEtcd initialMember = bench.member("founder");
+    List<Ballot.InitialMember> initialMembers =
+        Stream.of(initialMember, bench.member("late"))
+            .map(etcd -> new Ballot.InitialMember(etcd.name, etcd.peerUrl))
             .toList();
     Path database = new NodeFiles(former.dataDir).database();
     bench
@@ -324,9 +324,9 @@ class RemainsTest {
             new EtcdRestore.Order(
                 database,
                 false,
-                founder.dataDir,
-                founder.name,
-                founders,
+                initialMember.dataDir,
+                initialMember.name,
+                initialMembers,
                 "new",
                 0,
                 Duration.ZERO,
@@ -334,10 +334,12 @@ class RemainsTest {
                 KnownLeases.NONE,
                 0,
                 Optional.empty()));
-    founder.foundAlone();
-    await().atMost(PATIENCE).until(() -> founder.logText().contains("starting a new election"));
-    founder.kill();
-    bench.storeRemains(founder);
+    initialMember.foundAlone();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> initialMember.logText().contains("starting a new election"));
+    initialMember.kill();
+    bench.storeRemains(initialMember);
     assertEquals(1, bench.backups());
   }
 

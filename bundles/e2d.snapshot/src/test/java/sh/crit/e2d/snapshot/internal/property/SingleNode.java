@@ -174,13 +174,15 @@ final class SingleNode implements Timing, AutoCloseable {
     }
   }
 
-  /** Takes the steps of a founder up to its start. */
+  /** Takes the steps of an initial member up to its start. */
   Ballot prepare(String backup, boolean ordered) throws E2dException {
-    List<Ballot.Founder> founders = List.of(new Ballot.Founder(etcd.name, etcd.peerUrl));
+    List<Ballot.InitialMember> initialMembers =
+        List.of(new Ballot.InitialMember(etcd.name, etcd.peerUrl));
     long now = instant().toEpochMilli();
     Ballot ballot =
         restorer.withTerms(
-            new Ballot(1, "t-" + now, founders, backup, ordered ? 1 : 0, now, RestoreTerms.NONE));
+            new Ballot(
+                1, "t-" + now, initialMembers, backup, ordered ? 1 : 0, now, RestoreTerms.NONE));
     restorer.prepare(ballot, etcd.name);
     restorer.adopt(ballot);
     return ballot;

@@ -131,7 +131,7 @@ class BackupsInUseTest {
     assertEquals(List.of(11L), pruned(other));
   }
 
-  /** A store that looks used keeps a new cluster from being founded. */
+  /** A store that looks used keeps a new cluster from being bootstrapped. */
   @Test
   void nothingIsWrittenToAnEmptyStore() throws Exception {
     Bench empty = new Bench(dir.resolve("empty"));

@@ -182,7 +182,7 @@ class RealBackupTest {
                 fetched.hashed(),
                 dir.resolve(name + "-data"),
                 "m1",
-                List.of(new Ballot.Founder("m1", "http://127.0.0.1:1")),
+                List.of(new Ballot.InitialMember("m1", "http://127.0.0.1:1")),
                 name,
                 0,
                 Duration.ZERO,

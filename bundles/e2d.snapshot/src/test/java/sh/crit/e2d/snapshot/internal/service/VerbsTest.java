@@ -222,7 +222,7 @@ class VerbsTest {
     EtcdRestore.Order order = bench.restore.orders.get(0);
     assertEquals(to, order.into());
     assertEquals("default", order.name());
-    assertEquals("http://localhost:2380", order.founders().get(0).peerUrl());
+    assertEquals("http://localhost:2380", order.initialMembers().get(0).peerUrl());
     assertFalse(order.hashed(), "was checked while it was unpacked");
     assertArrayEquals(bench.etcd.snapshotBytes(), bench.restore.databases.get(0));
     assertTrue(Files.notExists(order.database()));

@@ -168,8 +168,8 @@ public final class CtlEtcd implements AutoCloseable {
                 order.database().toString(),
                 "--data-dir=" + order.into(),
                 "--name=" + order.name(),
-                "--initial-cluster=" + order.name() + "=" + order.founders().get(0).peerUrl(),
-                "--initial-advertise-peer-urls=" + order.founders().get(0).peerUrl(),
+                "--initial-cluster=" + order.name() + "=" + order.initialMembers().get(0).peerUrl(),
+                "--initial-advertise-peer-urls=" + order.initialMembers().get(0).peerUrl(),
                 "--initial-cluster-token=" + order.token()));
     if (!order.hashed()) {
       line.add("--skip-hash-check");

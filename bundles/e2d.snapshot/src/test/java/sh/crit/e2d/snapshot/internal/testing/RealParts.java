@@ -18,8 +18,8 @@ import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
 
 /** Services of etcd that use its own command line tools. */
 public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRestoreStub {
-  private static final List<Ballot.Founder> ALONE =
-      List.of(new Ballot.Founder("default", "http://localhost:2380"));
+  private static final List<Ballot.InitialMember> ALONE =
+      List.of(new Ballot.InitialMember("default", "http://localhost:2380"));
 
   private final CtlEtcd own;
   private final Path dir;

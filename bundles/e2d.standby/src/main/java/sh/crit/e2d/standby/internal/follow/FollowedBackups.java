@@ -24,8 +24,8 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
  * The backups that nodes without data restore: those of the followed store for a standby, and the
- * cluster's own otherwise. The ID of a followed one has a prefix, so that all founders agree on
- * what they found.
+ * cluster's own otherwise. The ID of a followed one has a prefix, so that all initial members agree
+ * on what they found.
  */
 public final class FollowedBackups implements Backups {
 

@@ -38,7 +38,8 @@ public final class PrimaryDuties {
   private static final Duration AT_REST = Duration.ofMinutes(1);
 
   /**
-   * A restored cluster writes its marker first. Its founders are all read-only if it is to stop.
+   * A restored cluster writes its marker first. Its initial members are all read-only if it is to
+   * stop.
    */
   private static final Duration MARKING = Duration.ofSeconds(10);
 

@@ -24,8 +24,8 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
@@ -156,7 +156,7 @@ final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
         "",
         pid != 0,
         DataDescriptor.absent(),
-        FoundingRecord.NONE,
+        BootstrapRecord.NONE,
         Optional.empty(),
         List.of(),
         Optional.empty(),

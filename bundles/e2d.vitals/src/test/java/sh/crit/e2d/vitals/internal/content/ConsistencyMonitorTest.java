@@ -50,9 +50,10 @@ class ConsistencyMonitorTest {
   @BeforeAll
   static void found(@TempDir Path dir) {
     Stream.of("a", "b", "c").forEach(name -> ETCDS.add(new RealEtcd(name, dir, "http")));
-    String founders = ETCDS.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
-    ETCDS.forEach(
-        etcd -> etcd.start("new", founders, RealEtcd.STEADY, "--strict-reconfig-check=false"));
+    String initialMembers =
+        ETCDS.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
+    ETCDS.forEach(etcd ->
+        etcd.start("new", initialMembers, RealEtcd.STEADY, "--strict-reconfig-check=false"));
     ETCDS.forEach(RealEtcd::awaitSettled);
     RealEtcd first = ETCDS.get(0);
     first.put("early", "first-value".getBytes(UTF_8));

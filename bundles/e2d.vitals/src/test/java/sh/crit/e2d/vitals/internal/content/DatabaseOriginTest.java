@@ -102,7 +102,7 @@ class DatabaseOriginTest {
     try (RealEtcd a = etcd("a");
         RealEtcd b = etcd("b");
         RealEtcd c = etcd("c")) {
-      String all = String.join(",", a.founder(), b.founder(), c.founder());
+      String all = String.join(",", a.initialMember(), b.initialMember(), c.initialMember());
       a.start("new", all);
       b.start("new", all).awaitServing();
       c.start("new", all).awaitServing();

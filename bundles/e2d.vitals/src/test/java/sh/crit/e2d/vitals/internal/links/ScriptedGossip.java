@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -50,7 +50,7 @@ final class ScriptedGossip implements GossipStub, QuestionsStub {
         "",
         status != NodeStatus.WAITING,
         data,
-        FoundingRecord.NONE,
+        BootstrapRecord.NONE,
         Optional.empty(),
         List.of(),
         Optional.of(Stance.ACTIVE),

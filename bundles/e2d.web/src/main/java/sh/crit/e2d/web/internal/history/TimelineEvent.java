@@ -1,7 +1,7 @@
 package sh.crit.e2d.web.internal.history;
 
 import java.time.Instant;
-import sh.crit.e2d.internal.cluster.FoundingNames;
+import sh.crit.e2d.internal.cluster.BootstrapNames;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 
@@ -30,9 +30,9 @@ public record TimelineEvent(
   public TimelineEvent {
     node = cut(node);
     kind = cut(kind);
-    text = FoundingNames.withoutClusterToken(cut(text));
-    detail = FoundingNames.withoutClusterToken(cut(detail));
-    outcome = FoundingNames.withoutClusterToken(cut(outcome));
+    text = BootstrapNames.withoutClusterToken(cut(text));
+    detail = BootstrapNames.withoutClusterToken(cut(detail));
+    outcome = BootstrapNames.withoutClusterToken(cut(outcome));
   }
 
   /** The event of a mass deletion. Its detail is the command that brings the keys back. */

@@ -30,7 +30,7 @@ final class BoltPage {
   /**
    * A copy of a database holds an entry in a few buffers at once. This fits the default heap, and
    * the 10 MiB above which etcd warns of its limit for requests. It must not depend on the heap:
-   * founders that apply changes in different ways may keep different leases.
+   * initial members that apply changes in different ways may keep different leases.
    */
   private static final long MAX_PASSED = 11 << 20;
 

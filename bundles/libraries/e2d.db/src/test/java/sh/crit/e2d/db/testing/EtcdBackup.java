@@ -55,7 +55,7 @@ public record EtcdBackup(RealEtcd etcd, Path file) {
     List<String> all = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
     all.add("--data-dir=" + etcd.dataDir);
     all.add("--name=" + etcd.name);
-    all.add("--initial-cluster=" + etcd.founder());
+    all.add("--initial-cluster=" + etcd.initialMember());
     all.add("--initial-advertise-peer-urls=" + etcd.peerUrl);
     all.addAll(List.of(options));
     etcd.tool("etcdutl", all.toArray(String[]::new));

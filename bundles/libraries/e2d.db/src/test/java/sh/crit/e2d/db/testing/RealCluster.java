@@ -24,7 +24,7 @@ public final class RealCluster implements AutoCloseable {
   /** Starts them. */
   public RealCluster(Path dir) {
     members = Stream.of("one", "two", "three").map(n -> new RealEtcd(n, dir, "http")).toList();
-    tickets = members.stream().map(RealEtcd::founder).collect(Collectors.joining(","));
+    tickets = members.stream().map(RealEtcd::initialMember).collect(Collectors.joining(","));
     members.forEach(member ->
         member
             .with("--unsafe-no-fsync")

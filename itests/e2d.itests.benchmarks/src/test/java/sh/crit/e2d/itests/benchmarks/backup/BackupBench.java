@@ -185,7 +185,8 @@ final class BackupBench {
 
   /** Does what {@code snapshot unpack} does with a file that it has proven. */
   private static void restore(Path database, Path data) throws Exception {
-    List<Ballot.Founder> alone = List.of(new Ballot.Founder("default", "http://localhost:2380"));
+    List<Ballot.InitialMember> alone =
+        List.of(new Ballot.InitialMember("default", "http://localhost:2380"));
     try (EtcdRestorer restorer =
         new EtcdRestorer(properties(BundleContext.class), properties(EtcdConfig.class))) {
       restorer.restore(

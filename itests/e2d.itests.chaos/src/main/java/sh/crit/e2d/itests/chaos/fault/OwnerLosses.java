@@ -52,7 +52,7 @@ final class OwnerLosses {
     rebuildSame(scene);
   }
 
-  /** An empty cluster, which has the same ID if the founders had the same addresses. */
+  /** An empty cluster, which has the same ID if the initial members had the same addresses. */
   static void rebuildSame(Scene scene) {
     displace(
         scene,

@@ -207,13 +207,13 @@ final class Installer {
     }
     owner.ifPresentOrElse(
         plain -> plain.found(cluster.known()), () -> cluster.known().forEach(ChaosNode::run));
-    List<ChaosNode> founders = cluster.awaitMembers();
-    requireSpread(cluster, founders);
-    ChaosNode member = founders.get(0);
+    List<ChaosNode> initialMembers = cluster.awaitMembers();
+    requireSpread(cluster, initialMembers);
+    ChaosNode member = initialMembers.get(0);
     EtcdConnection etcd = member.endpoint();
     if (setUp.has(Factor.PASSWORDS)) {
       owner.ifPresentOrElse(
-          plain -> plain.enableUsers(founders), () -> ChaosUsers.addApplication(etcd));
+          plain -> plain.enableUsers(initialMembers), () -> ChaosUsers.addApplication(etcd));
     }
     etcd.put(ChangedValues.KEY, ChangedValues.RIGHT, PATIENCE);
     String value = "v".repeat(1_000_000 / VALUES_IN_A_MEGABYTE);
@@ -233,10 +233,10 @@ final class Installer {
     return setUp.has(Factor.AGE) ? OLD : Duration.ZERO;
   }
 
-  private static void requireSpread(ChaosCluster cluster, List<ChaosNode> founders) {
-    List<String> used = founders.stream().map(cluster.fleet()::zone).distinct().toList();
+  private static void requireSpread(ChaosCluster cluster, List<ChaosNode> initialMembers) {
+    List<String> used = initialMembers.stream().map(cluster.fleet()::zone).distinct().toList();
     long zones = cluster.known().stream().map(cluster.fleet()::zone).distinct().count();
-    if (used.size() < Math.min(zones, founders.size())) {
+    if (used.size() < Math.min(zones, initialMembers.size())) {
       throw new IllegalStateException("of " + zones + " zones, the founders are only in " + used);
     }
   }

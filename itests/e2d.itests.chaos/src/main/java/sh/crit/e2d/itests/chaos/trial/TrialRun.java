@@ -78,12 +78,12 @@ public final class TrialRun {
     BooleanSupplier goesOn = () -> Waits.since(start).compareTo(time) < 0;
     while (goesOn.getAsBoolean() && !(ledger.isKept() && covering.isComplete())) {
       SetUp setUp = covering.nextSetUp();
-      long founded = System.nanoTime();
+      long bootstrapped = System.nanoTime();
       Duration share = time.dividedBy(2).plus(Installer.ageing(setUp));
       play(
           setUp,
           () ->
-              goesOn.getAsBoolean() && Waits.since(founded).compareTo(share) < 0
+              goesOn.getAsBoolean() && Waits.since(bootstrapped).compareTo(share) < 0
                   ? covering.nextRound(setUp)
                   : Optional.empty());
     }

@@ -72,8 +72,8 @@ final class Bootstrap {
     return !listed.clientUrl().isEmpty();
   }
 
-  static List<ListedMember> listedMembers(List<Ballot.Founder> founders, String token) {
-    return founders.stream()
+  static List<ListedMember> listedMembers(List<Ballot.InitialMember> initialMembers, String token) {
+    return initialMembers.stream()
         .map(f ->
             new ListedMember(Ids.ofMember(f.peerUrl(), token), f.name(), f.peerUrl(), "", false))
         .toList();
@@ -92,7 +92,7 @@ final class Bootstrap {
     List<String> listed =
         there.listedMembers().stream().map(ListedMember::peerUrl).sorted().toList();
     List<String> remoteMembers =
-        launch.initialCluster().stream().map(Ballot.Founder::peerUrl).sorted().toList();
+        launch.initialCluster().stream().map(Ballot.InitialMember::peerUrl).sorted().toList();
     Optional<ListedMember> own =
         there.listedMembers().stream().filter(s -> s.peerUrl().equals(host.peerUrl())).findFirst();
     if (!listed.equals(remoteMembers) || own.isEmpty()) {
@@ -103,7 +103,7 @@ final class Bootstrap {
 
   private Optional<EtcdServer> remoteServer() {
     return launch.initialCluster().stream()
-        .map(Ballot.Founder::peerUrl)
+        .map(Ballot.InitialMember::peerUrl)
         .filter(url -> !url.equals(host.peerUrl()))
         .flatMap(url -> net.reachable(host.node(), url).stream())
         .filter(s -> !s.raft().membership().listedMembers().isEmpty())

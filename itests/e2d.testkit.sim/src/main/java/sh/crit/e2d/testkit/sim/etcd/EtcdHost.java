@@ -81,9 +81,10 @@ public final class EtcdHost {
     server.start();
   }
 
-  /** Creates data from a backup, as one of these founders. */
-  public void restore(List<Ballot.Founder> founders, String token, String name, long version) {
-    List<ListedMember> listedMembers = Bootstrap.listedMembers(founders, token);
+  /** Creates data from a backup, as one of these initial members. */
+  public void restore(
+      List<Ballot.InitialMember> initialMembers, String token, String name, long version) {
+    List<ListedMember> listedMembers = Bootstrap.listedMembers(initialMembers, token);
     long own =
         listedMembers.stream()
             .filter(s -> s.peerUrl().equals(peerUrl()))

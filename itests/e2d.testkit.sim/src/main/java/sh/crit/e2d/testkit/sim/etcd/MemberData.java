@@ -16,7 +16,7 @@ public final class MemberData {
   final String name;
   final List<RaftEntry> log = new ArrayList<>();
 
-  /** The founders; null for a joining member that has not heard from its leader yet. */
+  /** The initial members; null for a joining member that has not heard from its leader yet. */
   RaftMembership base;
 
   long term;
@@ -65,9 +65,10 @@ public final class MemberData {
   }
 
   /**
-   * Returns the founders, unless this is a joining member that has not heard from its leader yet.
+   * Returns the initial members, unless this is a joining member that has not heard from its leader
+   * yet.
    */
-  public Optional<RaftMembership> founders() {
+  public Optional<RaftMembership> initialMembers() {
     return Optional.ofNullable(base);
   }
 

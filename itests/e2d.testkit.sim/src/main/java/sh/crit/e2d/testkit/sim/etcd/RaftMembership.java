@@ -23,10 +23,10 @@ public final class RaftMembership {
     this.voters = (int) listedMembers.values().stream().filter(s -> !s.learner()).count();
   }
 
-  /** Creates a membership of founders only. */
-  public static RaftMembership of(List<ListedMember> founders) {
+  /** Creates a membership of initial members only. */
+  public static RaftMembership of(List<ListedMember> initialMembers) {
     SortedMap<Long, ListedMember> listedMembers = new TreeMap<>();
-    founders.forEach(s -> listedMembers.put(s.id(), s));
+    initialMembers.forEach(s -> listedMembers.put(s.id(), s));
     return new RaftMembership(listedMembers, new TreeSet<>());
   }
 

@@ -16,7 +16,9 @@ sealed interface RaftMessage {
   /** Answers {@link Vote}. */
   record VoteReply(long term, boolean pre, boolean granted) implements RaftMessage {}
 
-  /** Entries, or a heartbeat. It includes the founders for members that begin without data. */
+  /**
+   * Entries, or a heartbeat. It includes the initial members for members that begin without data.
+   */
   record Append(
       long term,
       RaftMembership base,

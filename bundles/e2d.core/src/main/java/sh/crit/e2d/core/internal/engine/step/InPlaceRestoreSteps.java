@@ -33,7 +33,7 @@ final class InPlaceRestoreSteps {
 
   /**
    * Saves the decision before it moves the data. This ends the promises for the old cluster, so
-   * that no node can found that again.
+   * that no node can bootstrap that again.
    */
   private void moveDataAside(Rewind rewind, StepRun run) throws E2dException {
     Optional<Rewind> before = run.state().rewind();
@@ -71,10 +71,10 @@ final class InPlaceRestoreSteps {
   }
 
   private static boolean isDecidedAt(NodeInfo peer, Rewind rewind) {
-    boolean founded =
+    boolean bootstrapped =
         peer.founding().committed()
             && peer.founding().current().stream().anyMatch(b -> b.instead() == rewind.clusterId());
-    return founded || peer.rewind().filter(r -> r.decided() && rewind.isSame(r)).isPresent();
+    return bootstrapped || peer.rewind().filter(r -> r.decided() && rewind.isSame(r)).isPresent();
   }
 
   private static boolean accepts(NodeInfo peer, String member, Rewind rewind) {

@@ -158,7 +158,7 @@ final class RecoverySteps {
             ? run.state().withRemovedBy(aside.removedBy())
             : run.state().withHeldData(false);
     if (aside.reason().equals(Step.MoveAside.BEHIND_BACKUP)) {
-      // The founders of the lost cluster may have been replaced long ago.
+      // The initial members of the lost cluster may have been replaced long ago.
       next = next.withoutPromises();
     }
     if (!next.equals(run.state())) {

@@ -48,8 +48,8 @@ public interface Restorer {
   Ballot withTerms(Ballot ballot) throws E2dException;
 
   /**
-   * Fetches the backup of the ballot and prepares this founder's data from it, beside the data
-   * directory. Replaces leftovers of an earlier attempt.
+   * Fetches the backup of the ballot and prepares this initial member's data from it, beside the
+   * data directory. Replaces leftovers of an earlier attempt.
    */
   void prepare(Ballot ballot, String name) throws E2dException;
 

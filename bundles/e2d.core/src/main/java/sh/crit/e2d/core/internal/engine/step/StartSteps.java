@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Carries out the steps by which etcd starts: founding, joining and restarting. */
+/** Carries out the steps by which etcd starts: bootstrap, joining and restarting. */
 final class StartSteps {
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
   private static final Duration MARK_DEADLINE = Duration.ofSeconds(10);
@@ -52,7 +52,7 @@ final class StartSteps {
   }
 
   /**
-   * Saves the commitment before etcd can write anything. This ends an order to found an empty
+   * Saves the commitment before etcd can write anything. This ends an order to bootstrap an empty
    * cluster.
    */
   private void found(Ballot ballot, StepRun run) throws E2dException {

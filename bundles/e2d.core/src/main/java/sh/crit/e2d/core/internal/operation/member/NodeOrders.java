@@ -237,7 +237,7 @@ public final class NodeOrders {
         });
   }
 
-  /** As safe as a new node: it founds nothing while it hears a node with data. */
+  /** As safe as a new node: it bootstraps nothing while it hears a node with data. */
   private PreparedOrder takePartAgain(Observation seen) {
     String cluster = HexId.format(seen.state().removedBy());
     List<String> effects =
@@ -298,7 +298,7 @@ public final class NodeOrders {
     return effects;
   }
 
-  /** Applies to all nodes: an empty cluster is founded only if no node can read a backup. */
+  /** Applies to all nodes: an empty cluster is bootstrapped only if no node can read a backup. */
   private static boolean mayHaveBackup(Observation seen) {
     return Stream.concat(
             Stream.of(seen.backup().value().orElse(BackupState.UNKNOWN)),

@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * Changes this member to TLS in a cluster that was founded without it. The members find its peer
- * URL in their member list, which is changed right before the etcd here is restarted. They can use
- * an https URL only if they have certificates themselves.
+ * Changes this member to TLS in a cluster that was bootstrapped without it. The members find its
+ * peer URL in their member list, which is changed right before the etcd here is restarted. They can
+ * use an https URL only if they have certificates themselves.
  */
 final class PeerTls {
   private static final Duration DEADLINE = Duration.ofSeconds(10);

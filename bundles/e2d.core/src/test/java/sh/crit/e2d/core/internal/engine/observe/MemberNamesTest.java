@@ -25,9 +25,9 @@ import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -104,7 +104,7 @@ class MemberNamesTest {
             "",
             true,
             DataDescriptor.absent(),
-            FoundingRecord.NONE,
+            BootstrapRecord.NONE,
             Optional.empty(),
             List.of(),
             Optional.of(Stance.ACTIVE),

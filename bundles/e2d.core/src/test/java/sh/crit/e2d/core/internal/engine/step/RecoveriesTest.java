@@ -21,9 +21,9 @@ import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OrderBench;
 import sh.crit.e2d.core.internal.engine.observe.ObservationNotes;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -193,7 +193,7 @@ class RecoveriesTest {
             "",
             true,
             other,
-            FoundingRecord.NONE,
+            BootstrapRecord.NONE,
             Optional.empty(),
             told,
             Optional.empty(),

@@ -53,7 +53,7 @@ class ChangesTest {
         new RealEtcd("n1", dir, "http")
             .with("--max-txn-ops=100000")
             .with("--max-request-bytes=100000000");
-    etcd.start("new", etcd.founder()).awaitServing();
+    etcd.start("new", etcd.initialMember()).awaitServing();
     channels = new ChannelPool(new PemFiles("", "", ""));
     client = new ChangesClient(channels);
   }

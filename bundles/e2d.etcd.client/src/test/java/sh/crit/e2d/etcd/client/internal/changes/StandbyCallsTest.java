@@ -58,7 +58,7 @@ class StandbyCallsTest {
   @BeforeEach
   void start() throws E2dException {
     etcd = new RealEtcd("n1", dir, "http");
-    etcd.start("new", etcd.founder()).awaitServing();
+    etcd.start("new", etcd.initialMember()).awaitServing();
     url = etcd.clientUrl;
     client = TestClients.of(PemFiles.NONE);
     standby = client.standby(DEADLINE);

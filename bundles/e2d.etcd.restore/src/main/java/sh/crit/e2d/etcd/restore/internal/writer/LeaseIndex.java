@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
  * The leases of the backup, and those that were granted for its changes.
  *
  * <p>The end of a lease is not recorded, so leases stay without their keys. They do so in a replay
- * by 1.1.0 too, and all founders of a cluster need the same leases.
+ * by 1.1.0 too, and all initial members of a cluster need the same leases.
  *
  * <p>If the changes have used more than 100,000 leases, those without keys are left out, unless
  * they are known to be alive.

@@ -60,7 +60,7 @@ final class Databases {
             "--skip-hash-check",
             "--name=copy",
             "--data-dir=" + etcd.dataDir,
-            "--initial-cluster=" + etcd.founder(),
+            "--initial-cluster=" + etcd.initialMember(),
             "--initial-advertise-peer-urls=" + etcd.peerUrl);
     etcd.tool(tool(binaries), Stream.concat(usual, Stream.of(flags)).toArray(String[]::new));
     return etcd;

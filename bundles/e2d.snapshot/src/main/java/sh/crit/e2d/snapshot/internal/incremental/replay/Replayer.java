@@ -33,7 +33,7 @@ public record Replayer(ChunkStore chunks, ChunkCopies copies) {
    * Changes to apply.
    *
    * @param directory for chunks that wait for their turn, and for large revisions
-   * @param rules how the founders have agreed to apply them
+   * @param rules how the initial members have agreed to apply them
    * @param progress receives the last revision that works: before the first change, and after each
    *     revision
    */

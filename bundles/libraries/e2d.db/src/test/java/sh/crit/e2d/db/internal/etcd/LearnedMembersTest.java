@@ -98,9 +98,9 @@ class LearnedMembersTest {
   void anUrlThatLeadsElsewhereIsNotUsed() {
     try (RealEtcd other = new RealEtcd("other", dir, "http");
         RealEtcd own = new RealEtcd("own", dir, "http")) {
-      other.start("new", other.founder()).awaitServing();
+      other.start("new", other.initialMember()).awaitServing();
       own.with("--advertise-client-urls=" + other.clientUrl)
-          .start("new", own.founder())
+          .start("new", own.initialMember())
           .awaitServing();
       try (Etcd etcd = connect(own)) {
         new LearnedMembers(etcd, etcd.channels(), true).refresh();

@@ -43,7 +43,8 @@ final class AzureMachines {
   /**
    * The machines of a flexible set are ordinary ones; a uniform set has its own kind.
    *
-   * @param asPeers whether a cluster may be founded on them, which has to wait for extra ones to go
+   * @param asPeers whether a cluster may be bootstrapped on them, which has to wait for extra ones
+   *     to go
    */
   void addSet(AzureResource set, boolean asPeers) throws E2dException {
     api.events().consider(set);
@@ -84,9 +85,9 @@ final class AzureMachines {
   }
 
   /**
-   * Azure deletes extra machines once enough have started, and does not tell which. As founders
-   * they would take the quorum with them. While there are certainly some, nobody is found, so that
-   * they do not join either.
+   * Azure deletes extra machines once enough have started, and does not tell which. As initial
+   * members they would take the quorum with them. While there are certainly some, nobody is found,
+   * so that they do not join either.
    */
   private void awaitExtras(AzureResource set, List<AzureResource> machines) throws E2dException {
     boolean changing = set.is("Creating", "Updating");

@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.discovery.PartialAnswer;
  * The running instances of an autoscaling group: the configured one, or that of this instance.
  *
  * <p>An instance that the group holds back, replaces or calls unhealthy may be the one that has the
- * data. If it were left out, its replacements could found a second cluster beside it.
+ * data. If it were left out, its replacements could bootstrap a second cluster beside it.
  *
  * <p>Instances in standby, behind a lifecycle hook or unhealthy count as peers, because they may
  * hold data.

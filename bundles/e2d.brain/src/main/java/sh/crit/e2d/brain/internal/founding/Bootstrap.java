@@ -18,24 +18,26 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.BootstrapNames;
+import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.FoundingNames;
-import sh.crit.e2d.internal.cluster.FoundingRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
 
 /**
- * All nodes agree on one list of founders before any of them starts etcd (situations 1 and 13).
+ * All nodes agree on one list of initial members before any of them starts etcd (situations 1 and
+ * 13).
  *
- * <p>The candidate with the lowest peer URL proposes a {@link Ballot}. Each founder saves its
- * promise to disk before it tells the others. A node that has seen the promises of all founders
- * saves that it is committed, and starts etcd. A committed node makes no other promise until all
- * founders of its ballot are present without data. One that is not committed promises another
- * ballot only if that holds a majority of the founders of every ballot that it promised before.
+ * <p>The candidate with the lowest peer URL proposes a {@link Ballot}. Each initial member saves
+ * its promise to disk before it tells the others. A node that has seen the promises of all initial
+ * members saves that it is committed, and starts etcd. A committed node makes no other promise
+ * until all initial members of its ballot are present without data. One that is not committed
+ * promises another ballot only if that holds a majority of the initial members of every ballot that
+ * it promised before.
  *
- * <p><b>Two lists never both get a quorum.</b> Let all founders of L1, and later all founders of
- * L2, have promised.
+ * <p><b>Two lists never both get a quorum.</b> Let all initial members of L1, and later all initial
+ * members of L2, have promised.
  *
  * <ul>
  *   <li>If the lists share a node, that node made sure that L2 holds a majority of L1. Every node
@@ -43,25 +45,26 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
  *       afterwards, because its last promise counts. At most a minority of L1 can ever start.
  *   <li>If they share no node, the nodes of one list are named by discovery and silent for the
  *       other. While such a node exists, {@link NoClusterRules} allows no proposal and no promise.
- *       {@link NonFounders} covers nodes that take no part.
+ *       {@link LeftOutNodes} covers nodes that take no part.
  * </ul>
  *
  * <p><b>A crash</b> at any moment leaves either the old promises or a cluster with a quorum, with
- * one exception: some founders wrote data, and a majority crashed between its commitment and etcd's
- * first write. Then all existing data is on a minority, and the nodes recover the cluster from it.
+ * one exception: some initial members wrote data, and a majority crashed between its commitment and
+ * etcd's first write. Then all existing data is on a minority, and the nodes recover the cluster
+ * from it.
  *
- * <p>The token of the ballot becomes etcd's initial cluster token. So each founding has its own
- * cluster ID, and members of two foundings never mix.
+ * <p>The token of the ballot becomes etcd's initial cluster token. So each bootstrap has its own
+ * cluster ID, and members of two bootstraps never mix.
  */
-public final class Founding {
-  private Founding() {}
+public final class Bootstrap {
+  private Bootstrap() {}
 
   public static Decision decide(RuleContext context) {
     List<NodeInfo> peers =
-        empty(context).stream().filter(p -> NonFounders.takesPart(context, p)).toList();
-    List<Ballot.Founder> all = founders(context, peers);
-    DecisionBuilder builder = new DecisionBuilder(context, FoundingFromBackup.situation(context));
-    List<Awaited> missing = NonFounders.missing(context, Founding::isEmpty);
+        empty(context).stream().filter(p -> LeftOutNodes.takesPart(context, p)).toList();
+    List<Ballot.InitialMember> all = initialMembers(context, peers);
+    DecisionBuilder builder = new DecisionBuilder(context, BootstrapFromBackup.situation(context));
+    List<Awaited> missing = LeftOutNodes.missing(context, Bootstrap::isEmpty);
     if (!missing.isEmpty()) {
       return new DecisionBuilder(context, Situation.WAITS_FOR_NODES)
           .wait(NodeStatus.WAITING, presence(context, all), missing);
@@ -81,17 +84,17 @@ public final class Founding {
       return builder.step(
           NodeStatus.FOUNDING, "a proposal to bootstrap a cluster", new Step.Vote(better.get()));
     }
-    return all.get(0).equals(context.self().founder())
-        ? propose(context, peers, FounderChoice.of(context, all), builder)
+    return all.get(0).equals(context.self().initialMember())
+        ? propose(context, peers, InitialMemberChoice.of(context, all), builder)
         : awaitProposal(context, peers, all, builder);
   }
 
   /**
-   * Whether every founder's last promise is for this ballot. A node whose address has changed is
-   * not the founder that was agreed on.
+   * Whether every initial member's last promise is for this ballot. A node whose address has
+   * changed is not the initial member that was agreed on.
    */
   public static boolean agreed(RuleContext context, Ballot ballot) {
-    return ballot.founders().contains(context.self().founder())
+    return ballot.founders().contains(context.self().initialMember())
         && ballot.founders().stream()
             .filter(f -> !f.name().equals(context.self().name()))
             .allMatch(f ->
@@ -101,10 +104,10 @@ public final class Founding {
   }
 
   /**
-   * Whether enough founders are present to form a quorum with this node. One that is committed and
-   * has neither data nor a running etcd crashed in between and will not start any more. A start
-   * without it would only leave data that prevents a new founding. A founder that no longer takes
-   * part does not count either.
+   * Whether enough initial members are present to form a quorum with this node. One that is
+   * committed and has neither data nor a running etcd crashed in between and will not start any
+   * more. A start without it would only leave data that prevents a new bootstrap. An initial member
+   * that no longer takes part does not count either.
    */
   public static boolean majorityCanStart(RuleContext context, Ballot ballot) {
     long able =
@@ -127,60 +130,61 @@ public final class Founding {
     return data.isIntact() && !neverTookPart(data);
   }
 
-  private static boolean mayStart(RuleContext context, NodeInfo founder) {
-    return !founder.founding().committed() && NonFounders.takesPart(context, founder);
+  private static boolean mayStart(RuleContext context, NodeInfo initialMember) {
+    return !initialMember.founding().committed() && LeftOutNodes.takesPart(context, initialMember);
   }
 
   private static List<NodeInfo> empty(RuleContext context) {
-    return context.clusterPeers().stream().filter(Founding::isEmpty).toList();
+    return context.clusterPeers().stream().filter(Bootstrap::isEmpty).toList();
   }
 
   private static boolean isEmpty(NodeInfo peer) {
     return peer.data().isAbsent() && !peer.etcdRunning();
   }
 
-  private static String presence(RuleContext context, List<Ballot.Founder> all) {
-    boolean nonFounders = empty(context).size() + 1 > all.size();
+  private static String presence(RuleContext context, List<Ballot.InitialMember> all) {
+    boolean leftOutNodes = empty(context).size() + 1 > all.size();
     return all.size()
         + " of "
         + HumanText.count(context.size(), "node is", "nodes are")
         + " present"
-        + (nonFounders ? " and participating" : "");
+        + (leftOutNodes ? " and participating" : "");
   }
 
-  private static List<Ballot.Founder> founders(RuleContext context, List<NodeInfo> peers) {
-    List<Ballot.Founder> all = new ArrayList<>();
-    all.add(context.self().founder());
-    peers.forEach(p -> all.add(new Ballot.Founder(p.name(), p.peerUrl())));
-    all.sort(NonFounders.ORDER);
+  private static List<Ballot.InitialMember> initialMembers(
+      RuleContext context, List<NodeInfo> peers) {
+    List<Ballot.InitialMember> all = new ArrayList<>();
+    all.add(context.self().initialMember());
+    peers.forEach(p -> all.add(new Ballot.InitialMember(p.name(), p.peerUrl())));
+    all.sort(LeftOutNodes.ORDER);
     return all;
   }
 
   /** If two candidates had the same name or address, the cluster would lack a member. */
-  private static List<Awaited> claimedTwice(List<Ballot.Founder> all) {
+  private static List<Awaited> claimedTwice(List<Ballot.InitialMember> all) {
     Set<String> seen = new TreeSet<>();
     List<Awaited> twice = new ArrayList<>();
-    for (Ballot.Founder founder : all) {
-      if (!seen.add(founder.name())) {
+    for (Ballot.InitialMember initialMember : all) {
+      if (!seen.add(initialMember.name())) {
         twice.add(
             WaitingState.SHARED_ADDRESS.of(
-                "another name for one of the nodes named " + founder.name()));
+                "another name for one of the nodes named " + initialMember.name()));
       }
-      if (!seen.add(founder.peerUrl())) {
+      if (!seen.add(initialMember.peerUrl())) {
         twice.add(
             WaitingState.SHARED_ADDRESS.of(
-                "another peer URL for one of the nodes at " + founder.peerUrl()));
+                "another peer URL for one of the nodes at " + initialMember.peerUrl()));
       }
     }
     return twice;
   }
 
   /**
-   * Other nodes may have seen a committed node starting. It is free again only when all founders of
-   * that ballot are present and none has data.
+   * Other nodes may have seen a committed node starting. It is free again only when all initial
+   * members of that ballot are present and none has data.
    */
   private static boolean mayVote(RuleContext context) {
-    FoundingRecord own = context.state().founding();
+    BootstrapRecord own = context.state().bootstrap();
     if (!own.committed()) {
       return true;
     }
@@ -200,7 +204,7 @@ public final class Founding {
    * wait is limited, because they may have given up a restore.
    */
   private static boolean areOthersStarting(RuleContext context) {
-    FoundingRecord own = context.state().founding();
+    BootstrapRecord own = context.state().bootstrap();
     Optional<Ballot> ballot = own.current().filter(b -> own.committed() && agreed(context, b));
     if (ballot.isEmpty()
         || context.withoutQuorumNanos() > context.spec().healthTimeout().toNanos()) {
@@ -213,20 +217,20 @@ public final class Founding {
     return starting >= ClusterSpec.quorum(ballot.get().founders().size());
   }
 
-  /** The proposal of a present founder that outranks this node's own promise. */
+  /** The proposal of a present initial member that outranks this node's own promise. */
   private static Optional<Ballot> betterProposal(
-      RuleContext context, List<NodeInfo> peers, List<Ballot.Founder> all) {
-    long own = context.state().founding().current().map(Ballot::number).orElse(0L);
+      RuleContext context, List<NodeInfo> peers, List<Ballot.InitialMember> all) {
+    long own = context.state().bootstrap().current().map(Ballot::number).orElse(0L);
     return peers.stream()
         .filter(p -> p.founding().current().filter(b -> proposedBy(b, p)).isPresent())
-        // All founders promised it before this node lost its state, so that cluster may have
+        // All initial members promised it before this node lost its state, so that cluster may have
         // existed.
         .filter(p -> !p.founding().committed())
         .map(p -> p.founding().current().orElseThrow())
         .filter(b -> b.number() > own)
         .filter(b -> b.founders().size() == context.size())
         .filter(b -> claimedTwice(b.founders()).isEmpty())
-        .filter(b -> b.founders().contains(context.self().founder()))
+        .filter(b -> b.founders().contains(context.self().initialMember()))
         .filter(b -> all.containsAll(b.founders()))
         .filter(b -> BackupChoice.isAcceptable(context, b))
         .filter(b -> keepsPromises(context, b))
@@ -238,24 +242,24 @@ public final class Founding {
   }
 
   private static boolean keepsPromises(RuleContext context, Ballot next) {
-    return context.state().founding().votes().stream()
+    return context.state().bootstrap().votes().stream()
         .allMatch(v ->
             v.overlap(next) + v.founders().stream().filter(f -> isGone(context, f)).count()
                 >= ClusterSpec.quorum(v.founders().size()));
   }
 
-  /** A founder that is gone starts nothing, like one that has promised another ballot. */
-  private static boolean isGone(RuleContext context, Ballot.Founder founder) {
-    return context.gone().stream().anyMatch(p -> p.name().equals(founder.name()))
-        && context.present().stream().noneMatch(p -> p.name().equals(founder.name()));
+  /** An initial member that is gone starts nothing, like one that has promised another ballot. */
+  private static boolean isGone(RuleContext context, Ballot.InitialMember initialMember) {
+    return context.gone().stream().anyMatch(p -> p.name().equals(initialMember.name()))
+        && context.present().stream().noneMatch(p -> p.name().equals(initialMember.name()));
   }
 
   private static Decision propose(
       RuleContext context,
       List<NodeInfo> peers,
-      List<Ballot.Founder> list,
+      List<Ballot.InitialMember> list,
       DecisionBuilder builder) {
-    Optional<Ballot> own = context.state().founding().current();
+    Optional<Ballot> own = context.state().bootstrap().current();
     long highest =
         peers.stream()
             .flatMap(p -> p.founding().current().stream())
@@ -263,7 +267,7 @@ public final class Founding {
             .max()
             .orElse(0);
     boolean standing =
-        !context.state().founding().committed()
+        !context.state().bootstrap().committed()
             && own.filter(b -> b.founders().equals(list))
                 .filter(b -> b.backup().equals(BackupChoice.wanted(context)))
                 .isPresent()
@@ -281,7 +285,7 @@ public final class Founding {
   }
 
   private static Decision proposeAnew(
-      RuleContext context, long number, List<Ballot.Founder> list, DecisionBuilder builder) {
+      RuleContext context, long number, List<Ballot.InitialMember> list, DecisionBuilder builder) {
     String backup = BackupChoice.wanted(context);
     Ballot next =
         new Ballot(
@@ -296,7 +300,7 @@ public final class Founding {
       return builder.wait(
           NodeStatus.FOUNDING,
           "this node promised to bootstrap a cluster with other nodes, which may still start it",
-          context.state().founding().current().stream()
+          context.state().bootstrap().current().stream()
               .flatMap(b -> b.founders().stream())
               .filter(f -> !list.contains(f))
               .map(f -> WaitingState.SILENT_NODE.of("node " + f.name() + " at " + f.peerUrl()))
@@ -314,7 +318,7 @@ public final class Founding {
    */
   private static String token(RuleContext context, long number) {
     String order = InPlaceRestore.decidedOrder(context).map(r -> "-" + r.mark()).orElse("");
-    return FoundingNames.PREFIX + "-" + context.self().instance() + "-" + number + order;
+    return BootstrapNames.PREFIX + "-" + context.self().instance() + "-" + number + order;
   }
 
   /** The numbers also start again when a node gives up a lost cluster for its backup. */
@@ -345,9 +349,9 @@ public final class Founding {
   private static Decision awaitProposal(
       RuleContext context,
       List<NodeInfo> peers,
-      List<Ballot.Founder> all,
+      List<Ballot.InitialMember> all,
       DecisionBuilder builder) {
-    Optional<Ballot> own = context.state().founding().current();
+    Optional<Ballot> own = context.state().bootstrap().current();
     List<Awaited> waits = new ArrayList<>();
     waits.add(
         WaitingState.OTHER_NODE.of(
@@ -358,7 +362,7 @@ public final class Founding {
       KnownBackups.untold(context).forEach(untold -> waits.add(untold.line()));
     }
     waits.addAll(BackupChoice.contradictions(context, peers));
-    own.filter(b -> FoundingFromBackup.isGivenUp(context, b))
+    own.filter(b -> BootstrapFromBackup.isGivenUp(context, b))
         .map(b ->
             WaitingState.OTHER_NODE.of(
                 all.get(0).name() + " to propose a backup other than " + b.backup()))

@@ -3,20 +3,20 @@ package sh.crit.e2d.internal.cluster;
 import java.util.regex.Pattern;
 
 /**
- * The names of foundings. Those that a build before 1.0.0 has proposed begin with {@code
+ * The names of bootstraps. Those that a build before 1.0.0 has proposed begin with {@code
  * cluster.token}, which must not be shown. They arrive in ballots, in the words of other nodes, and
  * in the files of this one.
  */
-public final class FoundingNames {
+public final class BootstrapNames {
   /** The beginning of a name. The proposer's instance and the ballot's number follow it. */
   public static final String PREFIX = "e2d";
 
   private static final Pattern CLUSTER_TOKEN =
       Pattern.compile("(?<!\\S)\\S+(?=-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}-\\d)");
 
-  private FoundingNames() {}
+  private BootstrapNames() {}
 
-  /** Returns the text with {@link #PREFIX} at the beginning of each name of a founding. */
+  /** Returns the text with {@link #PREFIX} at the beginning of each name of a bootstrap. */
   public static String withoutClusterToken(String text) {
     return CLUSTER_TOKEN.matcher(text).replaceAll(PREFIX);
   }

@@ -17,25 +17,25 @@ import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Nodes without data that take no part in a founding: those that a cluster removed, which only
+ * Nodes without data that take no part in a bootstrap: those that a cluster removed, which only
  * join, those that are paused or were ordered to leave, and those whose machines do not stay. They
  * promise nothing, so the others must not wait for them, in particular not for a proposal of
  * theirs.
  *
  * <p>Nodes learn through gossip which of them take part, so two nodes may disagree about it for a
- * while. Founders are the first of them by peer URL, and fewer nodes than a cluster has may be
- * skipped for them. So the lists of any two have a node in common: otherwise the one that ends
+ * while. Initial members are the first of them by peer URL, and fewer nodes than a cluster has may
+ * be skipped for them. So the lists of any two have a node in common: otherwise the one that ends
  * higher would have skipped all of the other. A common node is what the promises need to prevent
  * two clusters.
  */
-public final class NonFounders {
-  /** The first nodes in this order are the founders, and the very first one proposes. */
-  static final Comparator<Ballot.Founder> ORDER =
-      Comparator.comparing(Ballot.Founder::peerUrl).thenComparing(Ballot.Founder::name);
+public final class LeftOutNodes {
+  /** The first nodes in this order are the initial members, and the very first one proposes. */
+  static final Comparator<Ballot.InitialMember> ORDER =
+      Comparator.comparing(Ballot.InitialMember::peerUrl).thenComparing(Ballot.InitialMember::name);
 
-  private NonFounders() {}
+  private LeftOutNodes() {}
 
-  /** Whether this peer takes part in a founding. One that does not announce its state does. */
+  /** Whether this peer takes part in a bootstrap. One that does not announce its state does. */
   static boolean takesPart(RuleContext context, NodeInfo peer) {
     return !isRemoved(context, peer.letGoBy())
         && !Tenures.of(peer).ends()
@@ -48,15 +48,15 @@ public final class NonFounders {
     return cluster != 0 && !InPlaceRestore.isOver(context, cluster);
   }
 
-  /** What a founding by the eligible peers still needs; empty when it can begin. */
-  public static List<Awaited> missing(RuleContext context, Predicate<NodeInfo> canFound) {
-    List<NodeInfo> able = context.clusterPeers().stream().filter(canFound).toList();
+  /** What a bootstrap by the eligible peers still needs; empty when it can begin. */
+  public static List<Awaited> missing(RuleContext context, Predicate<NodeInfo> canBootstrap) {
+    List<NodeInfo> able = context.clusterPeers().stream().filter(canBootstrap).toList();
     List<NodeInfo> aside = able.stream().filter(p -> !takesPart(context, p)).toList();
     int ready = able.size() - aside.size() + 1;
     List<Awaited> missing = new ArrayList<>();
     if (ready < context.size()) {
       missing.add(WaitingState.MORE_NODES.of(HumanText.count(context.size() - ready, "more node")));
-    } else if (FounderChoice.lacksProposer(context, able, aside)) {
+    } else if (InitialMemberChoice.lacksProposer(context, able, aside)) {
       missing.add(
           WaitingState.OTHER_NODE.of(
               "the node with the lowest peer URL to participate, or"
@@ -78,21 +78,21 @@ public final class NonFounders {
     return List.copyOf(missing);
   }
 
-  /** The number of nodes that take no part and come before the last founder. */
+  /** The number of nodes that take no part and come before the last initial member. */
   private static long skipped(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
-    Ballot.Founder last =
+    Ballot.InitialMember last =
         Stream.concat(
-                Stream.of(context.self().founder()),
-                able.stream().filter(p -> !aside.contains(p)).map(NonFounders::asFounder))
+                Stream.of(context.self().initialMember()),
+                able.stream().filter(p -> !aside.contains(p)).map(LeftOutNodes::asInitialMember))
             .sorted(ORDER)
             .skip(context.size() - 1L)
             .findFirst()
             .orElseThrow();
-    return aside.stream().filter(p -> ORDER.compare(asFounder(p), last) < 0).count();
+    return aside.stream().filter(p -> ORDER.compare(asInitialMember(p), last) < 0).count();
   }
 
-  private static Ballot.Founder asFounder(NodeInfo peer) {
-    return new Ballot.Founder(peer.name(), peer.peerUrl());
+  private static Ballot.InitialMember asInitialMember(NodeInfo peer) {
+    return new Ballot.InitialMember(peer.name(), peer.peerUrl());
   }
 
   private static String describe(RuleContext context, NodeInfo peer) {

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's votes for founding a cluster. They are on disk before any other node receives them.
+ * A node's votes for bootstrapping a cluster. They are on disk before any other node receives them.
  *
  * @param votes all ballots that this node has voted for, oldest first; the last one is valid
  * @param committed whether etcd was, or was about to be, started with the valid ballot
  */
-public record FoundingRecord(List<Ballot> votes, boolean committed) {
+public record BootstrapRecord(List<Ballot> votes, boolean committed) {
   /** A node that never voted. */
-  public static final FoundingRecord NONE = new FoundingRecord(List.of(), false);
+  public static final BootstrapRecord NONE = new BootstrapRecord(List.of(), false);
 
-  public FoundingRecord {
+  public BootstrapRecord {
     votes = List.copyOf(votes);
   }
 

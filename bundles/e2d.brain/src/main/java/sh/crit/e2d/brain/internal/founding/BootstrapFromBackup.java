@@ -21,15 +21,15 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 
 /**
- * A cluster that starts with a backup (situations 3, 4 and 12). It is founded like an empty one, by
- * the promises of all founders. The ballot also names the backup, and each founder prepares its
- * data from it before it starts. So there are never two restored clusters, nor a restored one
- * beside an empty one.
+ * A cluster that starts with a backup (situations 3, 4 and 12). It is bootstrapped like an empty
+ * one, by the promises of all initial members. The ballot also names the backup, and each initial
+ * member prepares its data from it before it starts. So there are never two restored clusters, nor
+ * a restored one beside an empty one.
  */
-public final class FoundingFromBackup {
-  private FoundingFromBackup() {}
+public final class BootstrapFromBackup {
+  private BootstrapFromBackup() {}
 
-  /** The situation of a founding: with or without a backup, with one node or more. */
+  /** The situation of a bootstrap: with or without a backup, with one node or more. */
   public static Situation situation(RuleContext context) {
     return situation(context, BackupChoice.kind(context) == BackupState.Kind.HOLDS);
   }
@@ -39,7 +39,7 @@ public final class FoundingFromBackup {
     if (restores) {
       return alone ? Situation.SINGLE_RESTORES : Situation.ALL_RESTORE;
     }
-    return alone ? Situation.SINGLE_FOUNDS : Situation.FOUND_TOGETHER;
+    return alone ? Situation.SINGLE_FOUNDS : Situation.BOOTSTRAP_TOGETHER;
   }
 
   /** Waits while the cluster whose backup would be restored without an order may live. */
@@ -50,7 +50,9 @@ public final class FoundingFromBackup {
         : Optional.empty();
   }
 
-  /** The next step of a founder towards the cluster that all founders have promised. */
+  /**
+   * The next step of an initial member towards the cluster that all initial members have promised.
+   */
   public static Decision carryOut(
       RuleContext context, DecisionBuilder builder, String reason, Ballot ballot) {
     if (!ballot.restores() || isReady(context, ballot)) {
@@ -84,13 +86,13 @@ public final class FoundingFromBackup {
   }
 
   /**
-   * Whether this node gives up a restore that all founders promised: because the backup is damaged
-   * or unreadable for all nodes, and there is another one; because its changes cannot be applied;
-   * or because the operator wants an empty cluster. A restore is never given up once a founder has
-   * data from it.
+   * Whether this node gives up a restore that all initial members promised: because the backup is
+   * damaged or unreadable for all nodes, and there is another one; because its changes cannot be
+   * applied; or because the operator wants an empty cluster. A restore is never given up once an
+   * initial member has data from it.
    */
   public static boolean isGivenUp(RuleContext context, Ballot agreed) {
-    if (!agreed.restores() || context.state().founding().committed()) {
+    if (!agreed.restores() || context.state().bootstrap().committed()) {
       return false;
     }
     if (isOvertaken(context, agreed)) {
@@ -118,8 +120,8 @@ public final class FoundingFromBackup {
   }
 
   /**
-   * Once a founder has begun, the cluster exists, and needs the others, unless another one has
-   * replaced it before it had a quorum.
+   * Once an initial member has begun, the cluster exists, and needs the others, unless another one
+   * has replaced it before it had a quorum.
    */
   private static Optional<Decision> awaitClaim(RuleContext context, Ballot ballot) {
     if (!ballot.restores() || ballot.instead() != 0 || context.cluster().isPresent()) {
@@ -134,7 +136,7 @@ public final class FoundingFromBackup {
                   ? StoreOwners.beforeStart(context)
                   : StoreOwners.claim(context));
     }
-    // Unless only other nodes can read the store, one of the founders claims it first.
+    // Unless only other nodes can read the store, one of the initial members claims it first.
     boolean received =
         KnownBackups.best(context).isPresent()
             && KnownBackups.withoutAccess(context, ballot.backup(), ballot.founders()).size()
@@ -159,7 +161,7 @@ public final class FoundingFromBackup {
                 .isPresent());
   }
 
-  /** Whether a founder has data, or had some when last heard. */
+  /** Whether an initial member has data, or had some when last heard. */
   private static boolean hasBegun(RuleContext context, Ballot agreed) {
     return Stream.concat(context.present().stream(), context.silent().stream())
         .filter(p -> p.etcdRunning() || !p.data().isAbsent())
@@ -167,7 +169,7 @@ public final class FoundingFromBackup {
   }
 
   /**
-   * Whether this founder has failed to get the backup so often that its pauses have stopped
+   * Whether this initial member has failed to get the backup so often that its pauses have stopped
    * growing.
    */
   public static boolean isOutOfReach(RuleContext context, Ballot agreed) {
@@ -198,10 +200,10 @@ public final class FoundingFromBackup {
   public static Optional<Decision> mark(RuleContext context, ClusterReading cluster) {
     return context
         .state()
-        .founding()
+        .bootstrap()
         .current()
         .filter(Ballot::restores)
-        .filter(b -> context.state().founding().committed())
+        .filter(b -> context.state().bootstrap().committed())
         .filter(b -> !context.memory().restoreProgress().marked().equals(b.token()))
         .filter(b -> cluster.leaderId() == context.data().memberId())
         .filter(b -> context.readingIsAfterLastStep())
@@ -214,7 +216,7 @@ public final class FoundingFromBackup {
   /** Each later leader repeats the step, and must not announce the old restore as a new one. */
   private static String markReason(RuleContext context, Ballot ballot) {
     long age = context.nowNanos() - context.etcd().process().sinceNanos();
-    return context.memory().foundedHere() && age < TimeUnit.MINUTES.toNanos(1)
+    return context.memory().bootstrappedHere() && age < TimeUnit.MINUTES.toNanos(1)
         ? "the cluster was restored from backup " + ballot.backup()
         : "etcd has a quorum; as the leader, this node checks e2d's own keys";
   }
