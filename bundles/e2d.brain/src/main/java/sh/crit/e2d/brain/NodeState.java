@@ -207,7 +207,7 @@ public record NodeState(
         placements);
   }
 
-  /** With an order to restore a backup in place, or with none any more. */
+  /** With an operation to restore a backup in place, or with none any more. */
   public NodeState withRewind(Optional<Rewind> order) {
     return new NodeState(
         name,
@@ -239,7 +239,9 @@ public record NodeState(
         placements);
   }
 
-  /** Without an order to restore a backup in place, unless this node knows that it is decided. */
+  /**
+   * Without an operation to restore a backup in place, unless this node knows that it is decided.
+   */
   public NodeState withoutOffer() {
     return withRewind(rewind.filter(Rewind::decided));
   }

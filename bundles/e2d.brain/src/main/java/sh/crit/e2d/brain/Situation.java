@@ -47,7 +47,7 @@ public enum Situation {
   /** All members agree on a smaller cluster. */
   SIZE_REDUCED(20),
   /** An operator has ordered the cluster back to a backup. */
-  RESTORE_ORDERED(21),
+  RESTORE_REQUESTED(21),
   /** The cluster lists this member at an address that the node no longer has. */
   ADDRESS_CHANGED(22),
   /** The leader's disk, processor or links are much worse than this voter's. */

@@ -362,7 +362,7 @@ public sealed interface Step {
     /** The cluster has removed the member. */
     public static final String REMOVED = "removed";
 
-    /** The node has left by the operator's order. */
+    /** The node has left by the operator's operation. */
     public static final String LEFT = "left";
 
     /** All nodes have agreed to restore a fresher backup. */
@@ -380,8 +380,8 @@ public sealed interface Step {
   }
 
   /**
-   * Accept an order to restore a backup in place: save it, then stop etcd until the node with the
-   * order decides.
+   * Accept an operation to restore a backup in place: save it, then stop etcd until the node with
+   * the order decides.
    */
   record StandBy(Rewind rewind) implements Step {
     @Override
@@ -391,8 +391,8 @@ public sealed interface Step {
   }
 
   /**
-   * Decide an order to restore a backup in place, or follow the decision: save it, stop etcd if it
-   * runs, and move the data aside.
+   * Decide an operation to restore a backup in place, or follow the decision: save it, stop etcd if
+   * it runs, and move the data aside.
    */
   record MoveDataAsideForRestore(Rewind rewind) implements Step {
     @Override
@@ -401,7 +401,9 @@ public sealed interface Step {
     }
   }
 
-  /** Drop an order to restore a backup in place that was not decided. The data is used again. */
+  /**
+   * Drop an operation to restore a backup in place that was not decided. The data is used again.
+   */
   record Withdraw(Rewind rewind) implements Step {
     @Override
     public String describe() {

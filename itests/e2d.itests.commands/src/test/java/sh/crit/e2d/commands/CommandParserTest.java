@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.operation.Order.Kind;
+import sh.crit.e2d.internal.operation.Operation.Kind;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
@@ -153,7 +153,7 @@ class CommandParserTest {
   }
 
   @Test
-  void showsTheHelpOfAnOrder() throws E2dException {
+  void showsTheHelpOfAnOperation() throws E2dException {
     Call call = parse("recover", "--help");
     String help = Help.about(CATALOG, call.name());
     assertTrue(help.startsWith("usage: e2d recover --from NODE [FLAGS]\n"), help);
@@ -237,7 +237,7 @@ class CommandParserTest {
   }
 
   @Test
-  void ordersAcceptTheFlagsOfTheirKind() {
+  void operationsAcceptTheFlagsOfTheirKind() {
     for (Kind kind : Kind.values()) {
       String name = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
       List<String> flags =

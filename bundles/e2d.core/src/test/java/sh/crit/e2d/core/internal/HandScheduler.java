@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import sh.crit.e2d.core.internal.engine.Scheduler;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 
 /** Runs tasks on the calling thread, and advances time, only when the test says so. */
-public final class HandScheduler implements Scheduler, OrderWait {
+public final class HandScheduler implements Scheduler, OperationWait {
   public static final long NOW = TimeUnit.HOURS.toNanos(1);
 
   /** The delays of the tasks that were scheduled for later. They never run. */
@@ -26,7 +26,7 @@ public final class HandScheduler implements Scheduler, OrderWait {
   private long now = NOW;
   private long busyUntil;
 
-  /** What happens while an order waits. */
+  /** What happens while an operation waits. */
   Runnable duringPause = () -> {};
 
   /** Advances the time. Delayed tasks still do not run. */
@@ -34,7 +34,7 @@ public final class HandScheduler implements Scheduler, OrderWait {
     now += time.toNanos();
   }
 
-  /** What an order waits for is not done before this time has passed. */
+  /** What an operation waits for is not done before this time has passed. */
   public void beBusyFor(Duration time) {
     busyUntil = now + time.toNanos();
   }

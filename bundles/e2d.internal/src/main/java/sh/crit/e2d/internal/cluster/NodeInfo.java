@@ -23,7 +23,7 @@ import sh.crit.e2d.api.model.Stance;
  * @param recovery its vote for the recovery of a cluster that has lost its majority
  * @param recoveries the recoveries that its data includes
  * @param stance the state that its operator has set
- * @param rewind an order to restore the running cluster from a backup
+ * @param rewind an operation to restore the running cluster from a backup
  * @param letGoBy the cluster that has removed it, while it has no new data. Until then it neither
  *     bootstraps nor restores another cluster. 0 for none
  * @param backup the backups that it can read; empty while its etcd is running

@@ -3,8 +3,8 @@ package sh.crit.e2d.internal.cluster;
 import java.util.List;
 
 /**
- * The operator's order to restore a running cluster from a backup, as a node has it on disk. It is
- * on disk before the node acts on it and before other nodes receive it.
+ * The operator's operation to restore a running cluster from a backup, as a node has it on disk. It
+ * is on disk before the node acts on it and before other nodes receive it.
  *
  * <p>Only the node that got the order decides. Before that it is a proposal, which the others
  * accept by stopping their etcds; once decided it is final.

@@ -163,7 +163,9 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("machine");
   }
 
-  /** The etcd that an order has selected instead of the configured one; absent if there is none. */
+  /**
+   * The etcd that an operation has selected instead of the configured one; absent if there is none.
+   */
   public Path etcdInstead() {
     return home().resolve("etcd.instead");
   }

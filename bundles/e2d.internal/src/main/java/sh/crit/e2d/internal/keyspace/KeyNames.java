@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * Quotes the names of keys in a sentence, so that they can be left out wherever the sentence goes.
  *
- * <p>Whoever words a warning, an alert, an event, an order or an error passes each key, prefix,
+ * <p>Whoever words a warning, an alert, an event, an operation or an error passes each key, prefix,
  * namespace and resource through {@link #quote}. A command that contains one is quoted as a whole,
  * so that it can be copied. The sentence stays one string, which people, files and nodes of earlier
  * versions take as it is. Whoever must not show names passes it through {@link #hide}.

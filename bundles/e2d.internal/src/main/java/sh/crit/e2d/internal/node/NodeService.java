@@ -9,9 +9,9 @@ import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /**
@@ -92,25 +92,25 @@ public interface NodeService extends Appliance {
    */
   Optional<SpaceView> space();
 
-  /** Like {@link #order(Order, Consumer)}, without progress. */
-  default OrderView order(Order order) throws E2dException {
-    return order(order, line -> {});
+  /** Like {@link #operation(Operation, Consumer)}, without progress. */
+  default OperationView operation(Operation operation) throws E2dException {
+    return operation(operation, line -> {});
   }
 
   /**
-   * Executes an order, or returns its plan: an order that needs a confirmation and does not have
-   * that of the current plan changes nothing. Blocks until it is done, including a backup if one is
-   * made before; ends soon if its thread is interrupted.
+   * Executes an operation, or returns its plan: an operation that needs a confirmation and does not
+   * have that of the current plan changes nothing. Blocks until it is done, including a backup if
+   * one is made before; ends soon if its thread is interrupted.
    *
    * @param progress receives the progress of the backup, one line at a time, on the calling thread
-   * @throws E2dException PRECONDITION_FAILED if the order would cause damage or the confirmation is
-   *     not that of the current plan, NOT_FOUND if there is no such subject, or a failure of the
-   *     order or the backup before it
+   * @throws E2dException PRECONDITION_FAILED if the operation would cause damage or the
+   *     confirmation is not that of the current plan, NOT_FOUND if there is no such subject, or a
+   *     failure of the operation or the backup before it
    */
-  OrderView order(Order order, Consumer<String> progress) throws E2dException;
+  OperationView operation(Operation operation, Consumer<String> progress) throws E2dException;
 
-  /** The last orders that this node began to carry out since its core started, newest first. */
-  List<PastOrderView> pastOrders();
+  /** The last operations that this node began to carry out since its core started, newest first. */
+  List<PastOperationView> pastOperations();
 
   /**
    * Lists the other nodes that have backups newer than this one in stores that this node does not

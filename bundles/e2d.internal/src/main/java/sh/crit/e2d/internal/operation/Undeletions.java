@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Plans the order that brings deleted keys back.
+ * Plans the operation that brings deleted keys back.
  *
  * <p><b>Lifecycle.</b> A plan is kept for a while, so that its confirmation means the same state
  * and need not read it again. <b>Threading.</b> Any thread; a call is refused while another is at
@@ -13,18 +13,18 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface Undeletions {
   /**
-   * Plans the order.
+   * Plans the operation.
    *
    * @param confirming whether the operator has seen a plan, which is returned if it is still kept
    */
-  PreparedOrder prepare(
-      Order.Undelete order, boolean confirming, Target target, Consumer<String> progress)
+  PreparedOperation prepare(
+      Operation.Undelete operation, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException;
 
   /**
    * A cluster that takes writes.
    *
-   * @param revision its revision when the order arrived
+   * @param revision its revision when the operation arrived
    * @param endpoints the client URLs of its members
    * @param room the bytes that the fullest member can take before it reaches its quota
    */

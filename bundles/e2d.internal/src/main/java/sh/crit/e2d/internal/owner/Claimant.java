@@ -89,7 +89,7 @@ public record Claimant(Party party, Role role, Intent intent, Place place, Past 
    *
    * @param restored whether it was restored, and has stored no backup here since
    * @param fromHere whether that was from the history of this store
-   * @param instead the cluster that it has replaced by an order; or empty
+   * @param instead the cluster that it has replaced by an operation; or empty
    * @param servedMillis {@link Long#MAX_VALUE} if it was replaced while it served. Other values
    *     mean nothing, because the clocks of two sites cannot be compared
    * @param startedMillis when it started without an answer of the store, if it has not owned that

@@ -220,7 +220,7 @@ public final class OwnerProtocol {
         && (verdict != Verdict.APART || me.role() == Role.SERVING);
   }
 
-  /** A cluster that has read of its successor waits for an order if it cannot ask. */
+  /** A cluster that has read of its successor waits for an operation if it cannot ask. */
   private void askIfAllowed(Ledger ledger, OwnerRule rule) throws E2dException {
     try {
       ask(ledger, rule);

@@ -5,7 +5,7 @@ public final class BackupProblems {
   /** How the problem begins after a restore test that failed. */
   public static final String TEST_FAILED = "its restore test failed: ";
 
-  /** How the problem ends if a backup is restored only by an order that names it. */
+  /** How the problem ends if a backup is restored only by an operation that names it. */
   public static final String NOT_ENCRYPTED =
       "is not encrypted, but snapshot.encryption is enabled: anybody who can write there may have"
           + " made it";

@@ -40,10 +40,10 @@ public interface Backups {
   long progress();
 
   /**
-   * The ID of the backup that {@link #newest} last refused to offer without an operator's order,
-   * because it is not encrypted although backups have to be. Or, as {@code ID@REVISION}, the last
-   * state that works of a backup whose changes cannot all be applied. Or the state that waits for a
-   * {@link #choice}.
+   * The ID of the backup that {@link #newest} last refused to offer without an operator's
+   * operation, because it is not encrypted although backups have to be. Or, as {@code ID@REVISION},
+   * the last state that works of a backup whose changes cannot all be applied. Or the state that
+   * waits for a {@link #choice}.
    */
   Optional<String> withheld();
 

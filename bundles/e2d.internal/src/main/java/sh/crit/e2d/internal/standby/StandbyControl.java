@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.snapshot.Backups;
  *
  * <p><b>Threading.</b> Methods may be called from any thread.
  */
-public interface StandbyControl extends StandbyOrders, AutoCloseable {
+public interface StandbyControl extends StandbyOperations, AutoCloseable {
   /** The local etcd, which starts read-only where the cluster's role says so. */
   EtcdProcess process();
 

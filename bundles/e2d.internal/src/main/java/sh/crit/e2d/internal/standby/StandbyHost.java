@@ -3,7 +3,7 @@ package sh.crit.e2d.internal.standby;
 import java.util.List;
 import java.util.concurrent.Future;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** What a {@link StandbyControl} needs from core. Methods may be called from any thread. */
 public interface StandbyHost {
@@ -36,5 +36,5 @@ public interface StandbyHost {
    *
    * @param last runs when the backup is verified, right before the other nodes are asked to stop
    */
-  PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException;
+  PreparedOperation restore(String backup, PreparedOperation.Action last) throws E2dException;
 }

@@ -26,7 +26,7 @@ import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.TypedChanges;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.client.ShellClient;
@@ -187,7 +187,9 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
     List<String> etcd =
         call.arguments().stream()
             .map(word ->
-                Order.Upgrade.isVersion(word) ? word : context.around().resolve(word).toString())
+                Operation.Upgrade.isVersion(word)
+                    ? word
+                    : context.around().resolve(word).toString())
             .toList();
     return ask(new Call(call.name(), etcd, call.flags()));
   }
@@ -230,7 +232,7 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
     return command.flags().stream().anyMatch(each -> each.longName().equals(flag));
   }
 
-  /** The timeouts of a command. An order that makes a backup first may take long. */
+  /** The timeouts of a command. An operation that makes a backup first may take long. */
   static ClientTimeouts timeout(Call call, CommandCatalog catalog) {
     Declaration command = catalog.find(call.name()).orElseThrow();
     if (call.has("--timeout")) {

@@ -84,7 +84,7 @@ final class OwnShare implements AutoCloseable {
         "log/e2d-recent.log",
         redactor -> OwnLogFilter.filter(require(RecentLog.class).text().lines(), redactor));
     view("decisions.json", () -> require(NodeService.class).explain(DECISIONS));
-    view("orders.json", () -> require(NodeService.class).pastOrders());
+    view("orders.json", () -> require(NodeService.class).pastOperations());
     view("vitals.json", () -> require(NodeService.class).vitals());
     view("status.json", () -> require(NodeService.class).nodeStatus());
     view("plan.json", () -> require(NodeService.class).plan());

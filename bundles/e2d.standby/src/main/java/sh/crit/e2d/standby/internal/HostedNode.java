@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyHost;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
 
@@ -101,7 +101,8 @@ final class HostedNode implements StandbyNode {
   }
 
   @Override
-  public PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException {
+  public PreparedOperation restore(String backup, PreparedOperation.Action last)
+      throws E2dException {
     return host.restore(backup, last);
   }
 

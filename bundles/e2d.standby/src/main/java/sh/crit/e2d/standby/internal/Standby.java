@@ -12,10 +12,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.internal.standby.Standbys;
-import sh.crit.e2d.standby.internal.follow.FollowOrder;
+import sh.crit.e2d.standby.internal.follow.FollowOperation;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.follow.StandbyDuties;
 import sh.crit.e2d.standby.internal.primary.PrimaryDuties;
@@ -26,12 +26,12 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
-import sh.crit.e2d.standby.internal.takeover.TakeBackOrder;
-import sh.crit.e2d.standby.internal.takeover.TakeoverOrder;
+import sh.crit.e2d.standby.internal.takeover.TakeBackOperation;
+import sh.crit.e2d.standby.internal.takeover.TakeoverOperation;
 
 /**
- * A node's part in standbys: two loops, the orders, and what is decided before etcd starts. It has
- * no threads of its own, so that a simulator can run it.
+ * A node's part in standbys: two loops, the operations, and what is decided before etcd starts. It
+ * has no threads of its own, so that a simulator can run it.
  */
 final class Standby {
 
@@ -194,7 +194,7 @@ final class Standby {
   }
 
   /** Plans {@link Order.Kind#TAKEOVER}. */
-  PreparedOrder takeover(boolean force) throws E2dException {
+  PreparedOperation takeover(boolean force) throws E2dException {
     if (node.ownStore().isEmpty() && !parts.memory().get().standby()) {
       throw StandbyParts.refused("this cluster is not a standby");
     }
@@ -204,14 +204,14 @@ final class Standby {
     State state = stateWithQuorum();
     Optional<ClusterRole> role = ClusterRole.of(state);
     if (role.filter(ClusterRole::isStandby).isPresent()) {
-      return new TakeoverOrder(parts, following.lag(), state, role.get(), force).prepare();
+      return new TakeoverOperation(parts, following.lag(), state, role.get(), force).prepare();
     }
     if (role.isPresent() ? !role.get().isPrimary() : parts.memory().get().standby()) {
       throw StandbyParts.refused(
           StandbySpace.obstacle(node.status())
               .orElse("this cluster is changing its role; try again shortly"));
     }
-    return new TakeBackOrder(parts, force).prepare(state);
+    return new TakeBackOperation(parts, force).prepare(state);
   }
 
   private State stateWithQuorum() throws E2dException {
@@ -226,14 +226,14 @@ final class Standby {
   }
 
   /** Plans {@link Order.Kind#FOLLOW}. */
-  PreparedOrder follow(String url) throws E2dException {
+  PreparedOperation follow(String url) throws E2dException {
     if (node.ownStore().isEmpty()) {
       throw StandbyParts.refused("a standby needs its own backup store: set snapshot.file");
     }
     if (!node.runs()) {
       throw StandbyParts.refused("etcd is not running on this node; see e2d status");
     }
-    return new FollowOrder(parts).prepare(url);
+    return new FollowOperation(parts).prepare(url);
   }
 
   boolean isStandby() {

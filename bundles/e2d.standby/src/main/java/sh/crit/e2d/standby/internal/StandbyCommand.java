@@ -6,8 +6,8 @@ import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order.Kind;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.Operation.Kind;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -15,14 +15,14 @@ import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
-/** The orders that change the role of a cluster. */
+/** The operations that change the role of a cluster. */
 @Component
 @CommandSpec(
     name = "takeover",
     summary =
         "promotes a standby to primary (failover or switchover), or takes over a backup store",
     section = Section.REPAIR,
-    flags = {"--force: does not wait for the other cluster or its store", Orders.CONFIRM},
+    flags = {"--force: does not wait for the other cluster or its store", Operations.CONFIRM},
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 @CommandSpec(
@@ -30,7 +30,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     summary = "makes this cluster a standby of the new primary, or of the backup store at URL",
     section = Section.REPAIR,
     arguments = "[URL]",
-    flags = {Orders.CONFIRM, Orders.WITHOUT_BACKUP},
+    flags = {Operations.CONFIRM, Operations.WITHOUT_BACKUP},
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 public final class StandbyCommand implements Command {
@@ -44,7 +44,7 @@ public final class StandbyCommand implements Command {
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
     return call.name().equals("follow")
-        ? Orders.give(appliance, Kind.FOLLOW, call.argument(), call)
-        : Orders.give(appliance, Kind.TAKEOVER, call.has("--force") ? "force" : "", call);
+        ? Operations.give(appliance, Kind.FOLLOW, call.argument(), call)
+        : Operations.give(appliance, Kind.TAKEOVER, call.has("--force") ? "force" : "", call);
   }
 }

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;
@@ -138,12 +138,12 @@ final class StandbyService implements StandbyControl {
   }
 
   @Override
-  public PreparedOrder takeover(boolean force) throws E2dException {
+  public PreparedOperation takeover(boolean force) throws E2dException {
     return standby.takeover(force);
   }
 
   @Override
-  public PreparedOrder follow(String url) throws E2dException {
+  public PreparedOperation follow(String url) throws E2dException {
     return standby.follow(url);
   }
 

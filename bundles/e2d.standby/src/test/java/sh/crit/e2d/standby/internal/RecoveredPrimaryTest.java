@@ -73,7 +73,7 @@ class RecoveredPrimaryTest {
   }
 
   @Test
-  void waitsForAnOrderAndThenHealsGapsAgain() throws E2dException {
+  void waitsForAnOperationAndThenHealsGapsAgain() throws E2dException {
     recover();
     assertWaits();
 

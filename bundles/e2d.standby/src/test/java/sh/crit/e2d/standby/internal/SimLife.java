@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.internal.snapshot.Replication.History;
@@ -305,13 +305,14 @@ final class SimLife implements StandbyNode, Replication {
   }
 
   @Override
-  public PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException {
+  public PreparedOperation restore(String backup, PreparedOperation.Action last)
+      throws E2dException {
     if (!region.machines.stream().allMatch(SimMachine::runs)) {
       throw StandbyParts.refused("all members must take part");
     }
     SimEtcd replaced = region.etcd;
     boolean wasStandby = replaced.role().filter(ClusterRole::isStandby).isPresent();
-    return PreparedOrder.of(
+    return PreparedOperation.of(
         backup,
         List.of(),
         () -> {

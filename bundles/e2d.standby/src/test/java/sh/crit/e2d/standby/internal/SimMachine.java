@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.standby.internal.state.StandbyMemory;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 
@@ -106,7 +106,7 @@ final class SimMachine {
     }
   }
 
-  PreparedOrder planTakeover(boolean force) throws E2dException {
+  PreparedOperation planTakeover(boolean force) throws E2dException {
     planning = true;
     try {
       return standby.takeover(force);

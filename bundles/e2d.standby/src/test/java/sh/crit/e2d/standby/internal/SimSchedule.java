@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 
-/** One schedule of faults and orders, and the invariants. */
+/** One schedule of faults and operations, and the invariants. */
 final class SimSchedule {
 
   private static final Pattern NAMED = Pattern.compile("after its revision (\\d+)");
@@ -82,8 +82,8 @@ final class SimSchedule {
     world.regions.forEach(region -> region.acknowledges = this::acknowledged);
     begin(first, world.regions.get(1));
     world.every(this::fault);
-    world.every(this::order);
-    world.every(this::order);
+    world.every(this::operation);
+    world.every(this::operation);
     world.pass(random.nextInt(30_000, 120_000));
     quiet = true;
     world.regions.forEach(this::heal);
@@ -102,7 +102,7 @@ final class SimSchedule {
       primary.store.cutFrom.add(primary);
     }
     if (early || gone) {
-      order(standby, () -> takeOver(standby, standby.any(), false));
+      operation(standby, () -> takeOver(standby, standby.any(), false));
       count(early ? "early" : "primary lost at first");
     }
   }
@@ -186,27 +186,27 @@ final class SimSchedule {
     region.store.cutFrom.clear();
   }
 
-  private Duration order() {
+  private Duration operation() {
     SimRegion region = any();
     SimMachine node = region.any();
     if (!quiet && node.runs()) {
       boolean isStandby = node.standby().isStandby();
       if (isStandby ? random.nextInt(6) > 0 : random.nextInt(6) == 0) {
-        order(region, () -> takeOver(region, node, random.nextInt(3) == 0));
+        operation(region, () -> takeOver(region, node, random.nextInt(3) == 0));
       } else if (isStandby || !region.takesWrites()) {
-        order(region, () -> follow(region, node.standby()));
+        operation(region, () -> follow(region, node.standby()));
       }
     }
     return Duration.ofMillis(random.nextInt(20_000));
   }
 
-  private interface Order {
+  private interface Operation {
     void give() throws E2dException;
   }
 
-  private void order(SimRegion region, Order order) {
+  private void operation(SimRegion region, Operation operation) {
     try {
-      order.give();
+      operation.give();
     } catch (E2dException e) {
       world.log(region.name + ": " + e.getMessage());
       count(e.getMessage().contains("database is full") ? "refused as full" : "refused or failed");
@@ -218,7 +218,7 @@ final class SimSchedule {
     Optional<ClusterRole> standby = etcd.role().filter(ClusterRole::isStandby);
     boolean full = standby.isPresent() && etcd.full;
     long begun = world.millis();
-    PreparedOrder plan = node.planTakeover(force);
+    PreparedOperation plan = node.planTakeover(force);
     // The answer of etcd is older than the plan, if that took any time.
     world.require(!full || world.millis() > begun, "a full standby plans to take writes");
     String loss = plan.effects().get(0);
@@ -252,7 +252,7 @@ final class SimSchedule {
   /** What only the cluster had must be in the list. */
   private void follow(SimRegion region, Standby node) throws E2dException {
     SimEtcd before = region.etcd;
-    PreparedOrder plan = node.follow("");
+    PreparedOperation plan = node.follow("");
     world.log(region.name + " is ordered to follow: " + plan.effects());
     Matcher file = LIST.matcher(String.join("\n", plan.action().run()));
     String list =

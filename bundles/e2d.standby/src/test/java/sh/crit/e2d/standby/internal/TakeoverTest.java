@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
@@ -43,21 +43,21 @@ class TakeoverTest {
     world.pass(1500);
   }
 
-  private PreparedOrder plan(boolean force, String words) throws E2dException {
-    PreparedOrder plan = node.standby().takeover(force);
+  private PreparedOperation plan(boolean force, String words) throws E2dException {
+    PreparedOperation plan = node.standby().takeover(force);
     assertTrue(String.join("\n", plan.effects()).contains(words), plan.effects().toString());
     return plan;
   }
 
-  private void assertTakesOverWithAllWrites(PreparedOrder plan) throws E2dException {
+  private void assertTakesOverWithAllWrites(PreparedOperation plan) throws E2dException {
     List<String> done = plan.action().run();
     assertTrue(standby.takesWrites(), done.toString());
     assertFalse(primary.takesWrites());
     assertTrue(standby.etcd.keys.keySet().containsAll(primary.etcd.acknowledged.keySet()));
   }
 
-  private static void assertFails(Executable order, String words) {
-    String message = assertThrows(E2dException.class, order).getMessage();
+  private static void assertFails(Executable operation, String words) {
+    String message = assertThrows(E2dException.class, operation).getMessage();
     assertTrue(message.contains(words), message);
   }
 
@@ -156,7 +156,7 @@ class TakeoverTest {
 
   @Test
   void aChangeOfUsersThatThePlanDidNotNameCancelsASwitchover() throws E2dException {
-    PreparedOrder plan = plan(false, NO_LOSS);
+    PreparedOperation plan = plan(false, NO_LOSS);
     primary.etcd.users++;
 
     assertFails(plan.action()::run, "since the plan");
@@ -207,7 +207,7 @@ class TakeoverTest {
     long begun = world.millis();
 
     String basis = plan(false, "the primary did not answer within 20 s").basis();
-    PreparedOrder confirmed = plan(false, "maximum data loss");
+    PreparedOperation confirmed = plan(false, "maximum data loss");
 
     assertEquals(basis, confirmed.basis());
     assertEquals(21_000, (double) (world.millis() - begun), 1000);
@@ -234,7 +234,7 @@ class TakeoverTest {
     world.pass(20_000);
     powerOffThePrimary();
     world.pass(10_000);
-    PreparedOrder lost = plan(false, "maximum data loss");
+    PreparedOperation lost = plan(false, "maximum data loss");
     primary.machines.forEach(machine -> machine.power(true));
     world.pass(5000);
 
@@ -261,7 +261,7 @@ class TakeoverTest {
     standby.etcd.applyMillis = 100;
     standby.store.cutFrom.clear();
     primary.store.cutFrom.clear();
-    PreparedOrder plan = plan(false, "s behind; the primary stops only when");
+    PreparedOperation plan = plan(false, "s behind; the primary stops only when");
     long[] lastWrite = new long[1];
     primary.acknowledges = region -> lastWrite[0] = world.millis();
     long begun = world.millis();
@@ -321,7 +321,7 @@ class TakeoverTest {
   @Test
   void aWithdrawalBlamesTheStandbyThatGotStuckAtTheLastMoment() throws E2dException {
     world.pass(20_000);
-    PreparedOrder plan = plan(false, NO_LOSS);
+    PreparedOperation plan = plan(false, NO_LOSS);
     primary.records = false;
     world.pass(1500);
     standby.etcd.indigestible = primary.etcd.revision;
@@ -357,7 +357,7 @@ class TakeoverTest {
     standby.etcd.applyMillis = 200;
     standby.paused = List.of("other");
     primary.store.cutFrom.clear();
-    PreparedOrder plan = plan(true, "ignored because of --force: node other is paused");
+    PreparedOperation plan = plan(true, "ignored because of --force: node other is paused");
     primary.store.cutFrom.add(standby);
     long mended = world.millis() + 5000;
     world.every(() -> {
@@ -371,7 +371,7 @@ class TakeoverTest {
   @Test
   void aFullStandbyTakesOverNotEvenByForceAndMendsItself() throws E2dException {
     world.pass(20_000);
-    PreparedOrder earlier = plan(true, "maximum data loss");
+    PreparedOperation earlier = plan(true, "maximum data loss");
     world.mutant = SimMutant.KEEPS_ITS_HISTORY;
     standby.etcd.ballast = SimEtcd.QUOTA / 2;
     world.pass(60_000);
@@ -410,7 +410,7 @@ class TakeoverTest {
   @Test
   void aStandbyIsNotBlamedForTheStoreOfItsPrimary() throws E2dException {
     world.pass(20_000);
-    PreparedOrder plan = plan(false, NO_LOSS);
+    PreparedOperation plan = plan(false, NO_LOSS);
     primary.store.withholds = true;
     world.pass(20_000);
 
@@ -418,7 +418,7 @@ class TakeoverTest {
   }
 
   @Test
-  void aFullStandbyStartsOverOnOrder() throws E2dException {
+  void aFullStandbyStartsOverOnOperation() throws E2dException {
     standby.etcd.ballast = SimEtcd.QUOTA;
     world.pass(20_000);
     assertTrue(standby.etcd.full);

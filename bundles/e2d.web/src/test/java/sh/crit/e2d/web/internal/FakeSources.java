@@ -37,9 +37,9 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
@@ -373,8 +373,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public List<PastOrderView> pastOrders() {
-    return List.of(new PastOrderView(started, "remove " + words, words));
+  public List<PastOperationView> pastOperations() {
+    return List.of(new PastOperationView(started, "remove " + words, words));
   }
 
   @Override
@@ -389,7 +389,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public OrderView order(Order order, Consumer<String> progress) {
+  public OperationView operation(Operation operation, Consumer<String> progress) {
     throw new UnsupportedOperationException();
   }
 

@@ -69,7 +69,7 @@ class OrdersIT {
     cluster.configure(settings);
   }
 
-  /** Shows the plan of an order, which changes nothing, then confirms it. */
+  /** Shows the plan of an operation, which changes nothing, then confirms it. */
   private static Commands.Result confirmed(Node node, String... order) {
     JsonObject plan = node.ask(order).json();
     assertFalse(plan.get("done").getAsBoolean());
@@ -341,7 +341,7 @@ class OrdersIT {
     cluster.assertWhole();
   }
 
-  /** A node tells of an order that it never got, as a stranger in the plain gossip could. */
+  /** A node tells of an operation that it never got, as a stranger in the plain gossip could. */
   @Test
   @Order(12)
   void anOrderThatEtcdDoesNotConfirmStopsNothing() throws IOException {

@@ -127,7 +127,7 @@ final class PatroniServer implements AutoCloseable {
     return runs(status) && !status.get("role").getAsString().equals("replica");
   }
 
-  /** Transfers the role of the primary to another server, like an operator's order. */
+  /** Transfers the role of the primary to another server, like an operator's operation. */
   void switchTo(PatroniServer other) throws IOException {
     String order = "{\"leader\": \"%s\", \"candidate\": \"%s\"}".formatted(name, other.name);
     HttpRequest request =

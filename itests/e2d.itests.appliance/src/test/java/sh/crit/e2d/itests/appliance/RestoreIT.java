@@ -174,7 +174,7 @@ class RestoreIT {
     cluster.passed();
   }
 
-  /** It is not encrypted as backups have to be here, so the nodes wait for an order. */
+  /** It is not encrypted as backups have to be here, so the nodes wait for an operation. */
   @Test
   void restoresAZippedSnapshotOfAFullDatabaseWithUsers() throws Exception {
     readyWithFiles(", encryption: true");

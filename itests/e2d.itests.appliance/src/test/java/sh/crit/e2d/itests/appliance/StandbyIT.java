@@ -87,7 +87,7 @@ class StandbyIT {
 
     assertTrue(keys(second).containsAll(acknowledged.keySet()), "an acknowledged write is lost");
     second.deleteAll("first write");
-    east.all().forEach(node -> Orders.awaitProblem(node, "fenced", "has taken over"));
+    east.all().forEach(node -> Operations.awaitProblem(node, "fenced", "has taken over"));
     awaitAll(east, StandbyIT::isReadOnly);
     awaitSame();
     assertEquals(600, second.granted(lease));
@@ -121,7 +121,7 @@ class StandbyIT {
     second = run(west);
     first.put("kept", "from a later backup", 0);
     east.all().get(0).ask("snapshot").orFail();
-    west.all().forEach(Orders::awaitFollowing);
+    west.all().forEach(Operations::awaitFollowing);
   }
 
   /** Returns a client of the first node, when all serve. */
@@ -184,8 +184,8 @@ class StandbyIT {
   }
 
   private Map<String, Long> takesOverUnderLoad() {
-    Node ordered = west.all().get(1);
-    Orders.awaitPlan(ordered, "no write is lost", "takeover");
+    Node requested = west.all().get(1);
+    Operations.awaitPlan(requested, "no write is lost", "takeover");
     try (SteadyLoad load = new SteadyLoad(first, second, RATE)) {
       await()
           .atMost(Waits.PATIENCE.plusSeconds(SECONDS))
@@ -196,7 +196,7 @@ class StandbyIT {
       note("writes a second", load.rate());
       note("seconds behind, median", load.delay(0.5, skipped));
       note("seconds behind, 99th percentile", load.delay(0.99, skipped));
-      takeOver("planned, under load", ordered, second, "no write is lost", "takeover");
+      takeOver("planned, under load", requested, second, "no write is lost", "takeover");
       assertTrue(first.refusal("late").isPresent(), "both clusters take writes");
       awaitAll(west, StandbyIT::takesWrites);
       return load.acknowledged();
@@ -205,14 +205,14 @@ class StandbyIT {
 
   private JsonObject takeOver(
       String kind, Node node, GrpcClient client, String words, String... command) {
-    CompletableFuture<Orders.Done> order =
+    CompletableFuture<Operations.Done> operation =
         CompletableFuture.supplyAsync(
-            () -> Orders.carryOut(node, words, command), Thread.ofPlatform().daemon()::start);
+            () -> Operations.carryOut(node, words, command), Thread.ofPlatform().daemon()::start);
     await("the first write")
         .pollInterval(Duration.ofMillis(50))
-        .until(() -> order.isCompletedExceptionally() || takesWrites(client));
+        .until(() -> operation.isCompletedExceptionally() || takesWrites(client));
     long written = System.nanoTime();
-    Orders.Done done = order.join();
+    Operations.Done done = operation.join();
     note("seconds from order to first write, " + kind, (written - done.beginNanos()) / 1e9);
     assertTrue(written > done.beginNanos(), "a write was taken before the order");
     assertTrue(done.answer().contains("this cluster is the primary"), done.answer());
@@ -238,9 +238,9 @@ class StandbyIT {
   private void handsBack() {
     long written = second.put("after", "the takeover", 0);
     Node former = east.all().get(2);
-    String done = Orders.carryOut(former, "no key was changed", "follow").answer();
+    String done = Operations.carryOut(former, "no key was changed", "follow").answer();
     assertTrue(done.contains("this node serves"), done);
-    east.all().forEach(Orders::awaitFollowing);
+    east.all().forEach(Operations::awaitFollowing);
     second.put("after", "the way back", 0);
     second.deleteAll(SteadyLoad.PREFIX);
     awaitSame();
@@ -248,7 +248,7 @@ class StandbyIT {
     assertTrue(first.list().getHeader().getRevision() > written);
   }
 
-  private void losesOnlyWhatThePlanNames(Node ordered) {
+  private void losesOnlyWhatThePlanNames(Node requested) {
     try (SteadyLoad load = new SteadyLoad(second, first, RATE)) {
       await().until(() -> load.arrived() >= RATE * (2 + WARMUP_SECONDS));
       west.all().forEach(Node::powerOff);
@@ -256,7 +256,7 @@ class StandbyIT {
       JsonObject plan =
           takeOver(
               "primary lost under load",
-              ordered,
+              requested,
               first,
               "maximum data loss",
               "takeover",

@@ -85,7 +85,7 @@ class StandbyTroubleIT {
     primary.ask("snapshot").orFail();
     primary.put("gone", "deleted only on the primary");
     awaitValue(standby, "gone", "deleted only on the primary");
-    Orders.awaitRole(primary, "primary", part -> true);
+    Operations.awaitRole(primary, "primary", part -> true);
     String lease = primary.etcdctl("lease", "grant", "30").orFail().split(" ", -1)[1];
     primary.etcdctl("put", "lock", "of the old region", "--lease", lease).orFail();
     awaitValue(standby, "lock", "of the old region");
@@ -94,13 +94,13 @@ class StandbyTroubleIT {
     primary.etcdctl("del", "gone").orFail();
     primary.killEtcd();
 
-    JsonObject rival = Orders.awaitPlan(other, "maximum data loss", "takeover", "--force");
-    Orders.carryOut(standby, "maximum data loss", "takeover", "--force");
+    JsonObject rival = Operations.awaitPlan(other, "maximum data loss", "takeover", "--force");
+    Operations.carryOut(standby, "maximum data loss", "takeover", "--force");
 
     standby.put("new", "primary");
     assertEquals("", standby.get("lock"));
     String id = rival.get("planId").getAsString();
-    Orders.awaitRefusal(other, "is the primary now", "takeover", "--force", "--confirm", id);
+    Operations.awaitRefusal(other, "is the primary now", "takeover", "--force", "--confirm", id);
     assertRefused(other.etcdctl("put", "no", "way"), "this cluster is read-only");
     other.close();
     comesBackFenced(primary);
@@ -116,11 +116,11 @@ class StandbyTroubleIT {
           assertNotEquals(0, put.exit(), "it took a write");
           return put.err().contains("this cluster is read-only");
         });
-    Orders.awaitProblem(primary, "fenced", "has taken over");
+    Operations.awaitProblem(primary, "fenced", "has taken over");
     Path secret = primary.files().home().resolve("secret");
     Files.writeString(
         Files.createFile(secret, Permissions.OWNER_FILE), "a passphrase that is long enough");
-    Orders.awaitRefusal(
+    Operations.awaitRefusal(
         primary,
         "create the bundle on the primary",
         "bundle",
@@ -130,7 +130,7 @@ class StandbyTroubleIT {
   }
 
   private static void followsAndListsWhatOnlyItHad(Node former, Node successor) throws IOException {
-    Orders.carryOut(former, "lost", "follow");
+    Operations.carryOut(former, "lost", "follow");
 
     try (Stream<Path> files = Files.list(former.files().home())) {
       Path list = files.filter(file -> file.toString().endsWith(".jsonl")).findAny().orElseThrow();
@@ -153,7 +153,7 @@ class StandbyTroubleIT {
     primary.awaitFirstBackup();
     Node standby = run("b", "follow: " + store("a"));
 
-    JsonObject first = Orders.awaitPlan(standby, "planId", "takeover");
+    JsonObject first = Operations.awaitPlan(standby, "planId", "takeover");
     assertTrue(first.toString().contains("no write is lost"), first.toString());
 
     try (GrpcClient client = new GrpcClient(primary, Access.OPEN)) {
@@ -167,7 +167,7 @@ class StandbyTroubleIT {
     primary.put("last", "write");
     awaitValue(standby, "last", "write");
     assertEquals("", standby.etcdctl("alarm", "list").orFail().strip());
-    Orders.carryOut(standby, "no write is lost", "takeover");
+    Operations.carryOut(standby, "no write is lost", "takeover");
     standby.put("new", "primary");
   }
 
@@ -179,7 +179,7 @@ class StandbyTroubleIT {
     primary.awaitFirstBackup();
     primary.put("key", "1");
     awaitValue(standby, "key", "1");
-    Orders.awaitFollowing(standby);
+    Operations.awaitFollowing(standby);
     servesPagesAndReadsOnly(standby);
     standby.killJvm();
     Path hole = chunkOf(primary, "2");
@@ -189,17 +189,17 @@ class StandbyTroubleIT {
     Files.delete(hole);
 
     standby.run();
-    Orders.awaitFollowing(standby);
-    Orders.awaitRefusal(standby, "are missing or cannot be read", "takeover");
+    Operations.awaitFollowing(standby);
+    Operations.awaitRefusal(standby, "are missing or cannot be read", "takeover");
     assertEquals("1", standby.get("key"));
     primary.run();
     awaitValue(standby, "key", "3");
 
-    Orders.awaitFollowing(standby);
+    Operations.awaitFollowing(standby);
     writeAtPrivatePort(standby);
-    Orders.awaitProblem(standby, "standby", "was written to, at key «smuggled»");
-    Orders.awaitRefusal(standby, "was written to", "takeover");
-    Orders.carryOut(standby, "moves its data aside", "follow");
+    Operations.awaitProblem(standby, "standby", "was written to, at key «smuggled»");
+    Operations.awaitRefusal(standby, "was written to", "takeover");
+    Operations.carryOut(standby, "moves its data aside", "follow");
     primary.put("key", "4");
     awaitValue(standby, "key", "4");
     assertEquals("", standby.get("smuggled"));
@@ -211,7 +211,7 @@ class StandbyTroubleIT {
         HttpRequest.newBuilder(URI.create(standby.clientUrl() + "/health")).build();
     assertTrue(client.send(health, HttpResponse.BodyHandlers.ofString()).body().contains("true"));
     assertRefused(standby.etcdctl("del", "key"), "this cluster is read-only");
-    String own = Orders.plan(standby, "snapshot").get("id").getAsString();
+    String own = Operations.plan(standby, "snapshot").get("id").getAsString();
     assertRefused(standby.ask("restore", own), "this cluster is a standby");
   }
 

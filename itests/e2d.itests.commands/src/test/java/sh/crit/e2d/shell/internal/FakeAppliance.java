@@ -19,9 +19,9 @@ import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
@@ -34,10 +34,10 @@ public final class FakeAppliance implements ClusterManager {
   public volatile DiscoveryView discovery = SampleViews.discovery("");
   public volatile boolean quorum = true;
   public volatile boolean hang;
-  public final List<Order> orders = new CopyOnWriteArrayList<>();
-  public volatile OrderView orderAnswer = SampleViews.done("an order");
-  public volatile E2dException orderRefusal;
-  public volatile List<String> orderProgress = List.of();
+  public final List<Operation> operations = new CopyOnWriteArrayList<>();
+  public volatile OperationView operationAnswer = SampleViews.done("an order");
+  public volatile E2dException operationRefusal;
+  public volatile List<String> operationProgress = List.of();
   public volatile List<String> newerBackups = List.of();
 
   @Override
@@ -91,13 +91,14 @@ public final class FakeAppliance implements ClusterManager {
   }
 
   @Override
-  public OrderView order(Order order, Consumer<String> progress) throws E2dException {
-    orders.add(order);
-    orderProgress.forEach(progress);
-    if (orderRefusal != null) {
-      throw orderRefusal;
+  public OperationView operation(Operation operation, Consumer<String> progress)
+      throws E2dException {
+    operations.add(operation);
+    operationProgress.forEach(progress);
+    if (operationRefusal != null) {
+      throw operationRefusal;
     }
-    return orderAnswer;
+    return operationAnswer;
   }
 
   @Override
@@ -136,7 +137,7 @@ public final class FakeAppliance implements ClusterManager {
   }
 
   @Override
-  public List<PastOrderView> pastOrders() {
+  public List<PastOperationView> pastOperations() {
     return List.of();
   }
 }

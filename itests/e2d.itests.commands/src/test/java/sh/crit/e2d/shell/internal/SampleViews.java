@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.PluginView;
 import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Sample answers of an appliance. */
@@ -220,16 +220,16 @@ public final class SampleViews {
         List.of("etcd alpha: quorum, 1s old"));
   }
 
-  public static OrderView planned(String order) {
-    return new OrderView(
-        order,
+  public static OperationView planned(String operation) {
+    return new OperationView(
+        operation,
         false,
         "001e05",
         List.of("beta is no member any more", "2 voters are left, and 2 make a quorum"));
   }
 
-  public static OrderView done(String order) {
-    return new OrderView(order, true, "", List.of("beta is no member any more"));
+  public static OperationView done(String operation) {
+    return new OperationView(operation, true, "", List.of("beta is no member any more"));
   }
 
   public static Snapshots.Drill drilled() {

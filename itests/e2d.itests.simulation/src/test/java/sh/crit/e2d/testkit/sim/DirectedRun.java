@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.brain.Situation;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
@@ -139,15 +139,15 @@ final class DirectedRun {
     machine.startAppliance();
   }
 
-  void order(Machine machine, Order.Kind kind) {
-    if (kind == Order.Kind.LEAVE) {
+  void operation(Machine machine, Operation.Kind kind) {
+    if (kind == Operation.Kind.LEAVE) {
       sim.invariants().consent().leave(machine.node());
     }
-    machine.order(
-        new Order(kind, "", "", kind.backedUp()),
+    machine.operation(
+        new Operation(kind, "", "", kind.backedUp()),
         plan -> {
           if (!plan.done()) {
-            machine.order(new Order(kind, "", plan.planId(), kind.backedUp()), done -> {});
+            machine.operation(new Operation(kind, "", plan.planId(), kind.backedUp()), done -> {});
           }
         });
   }

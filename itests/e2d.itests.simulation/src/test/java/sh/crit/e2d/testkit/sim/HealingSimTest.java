@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.internal.cluster.EtcdExit;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
@@ -106,7 +106,7 @@ class HealingSimTest {
     DirectedRun run = new DirectedRun(3, 0);
     Machine sick = run.followers().get(0);
     DirectedRun.hang(sick);
-    run.order(sick, Order.Kind.LEAVE);
+    run.operation(sick, Operation.Kind.LEAVE);
     run.await(60, () -> sick.host().disk().data().isEmpty());
   }
 
@@ -192,9 +192,9 @@ class HealingSimTest {
     run.pass(30);
     DirectedRun.loseData(run.followers().get(0));
     run.assertNoActionFor(60);
-    run.order(wrong, Order.Kind.LEAVE);
+    run.operation(wrong, Operation.Kind.LEAVE);
     run.await(30, () -> wrong.host().disk().data().isEmpty());
-    run.order(wrong, Order.Kind.RESUME);
+    run.operation(wrong, Operation.Kind.RESUME);
     run.await(120, run::isWhole);
   }
 
@@ -219,7 +219,7 @@ class HealingSimTest {
     DirectedRun run = new DirectedRun(5, 0);
     for (Machine machine : run.machines()) {
       switch (how) {
-        case "paused" -> run.order(machine, Order.Kind.PAUSE);
+        case "paused" -> run.operation(machine, Operation.Kind.PAUSE);
         case "manual" -> machine.heal(false);
         default -> machine.measure(false);
       }

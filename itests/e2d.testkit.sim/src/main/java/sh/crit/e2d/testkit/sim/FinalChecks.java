@@ -54,7 +54,9 @@ final class FinalChecks {
     return outcome(false, faults);
   }
 
-  /** An order may still wait for its backup when the faults end, and only then hold a node back. */
+  /**
+   * An operation may still wait for its backup when the faults end, and only then hold a node back.
+   */
   private boolean isPromised() {
     return sim.plan().wipes() != Plan.Wipes.ANY && (sim.plan().operatorStays() || !isHeldBack());
   }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /**
  * Gives one cluster ID two continuations, by a clone of the disks or by a recovery. Invariant 23
@@ -46,7 +46,7 @@ final class Forks {
     }
     await(copy::hasQuorum, "the clone does not start");
     if (world.chance(0.3)) {
-      copy.order(Order.Kind.RESTORE, "newest");
+      copy.operation(Operation.Kind.RESTORE, "newest");
     }
     maybeDamage();
     copy.link(true);
@@ -97,7 +97,7 @@ final class Forks {
     majority.switchOn();
     pass(90);
     sim.invariants()
-        .require(23, majority.waitsForOrder(), "the old majority does not wait for a command");
+        .require(23, majority.waitsForOperation(), "the old majority does not wait for a command");
     return TwoSites.End.RECOVERED;
   }
 
@@ -111,7 +111,7 @@ final class Forks {
         case 1 -> site.switchOn();
         case 2 -> site.restartAppliances();
         case 3 -> site.link(!site.isLinked());
-        default -> copy.order(Order.Kind.RESTORE, "newest");
+        default -> copy.operation(Operation.Kind.RESTORE, "newest");
       }
       maybeDamage();
       pass(1 + world.below(70));

@@ -2,14 +2,14 @@ package sh.crit.e2d.testkit.sim;
 
 import java.util.Comparator;
 import java.util.Optional;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
-/** Gives the orders that waiting nodes name, and no others. */
+/** Gives the operations that waiting nodes name, and no others. */
 record GroupOperator(Simulation sim) {
   private static final long SECOND = 1_000_000_000L;
 
-  /** Gives at most one order. */
+  /** Gives at most one operation. */
   void followAdvice() {
     for (Machine machine : sim.machines()) {
       String advice =
@@ -28,10 +28,10 @@ record GroupOperator(Simulation sim) {
     if (advice.contains("e2d recover") && freshestVoter().equals(Optional.of(machine))) {
       recover(machine);
     } else if (advice.contains("e2d forget") && freshestVoter().isEmpty()) {
-      order(machine, Order.Kind.FORGET, "");
+      operation(machine, Operation.Kind.FORGET, "");
     } else if (advice.contains("e2d bootstrap --new") && noData) {
       sim.invariants().consent().startEmpty();
-      order(machine, Order.Kind.BOOTSTRAP, "");
+      operation(machine, Operation.Kind.BOOTSTRAP, "");
     } else {
       return false;
     }
@@ -49,7 +49,7 @@ record GroupOperator(Simulation sim) {
                     .thenComparingInt(MemberData::length)));
   }
 
-  /** The order demands that the other survivors are stopped first. */
+  /** The operation demands that the other survivors are stopped first. */
   private void recover(Machine best) {
     sim.invariants().consent().passOverBackups();
     for (Machine other : sim.machines()) {
@@ -59,16 +59,17 @@ record GroupOperator(Simulation sim) {
       }
     }
     String name = best.snapshot().orElseThrow().seen().self().name();
-    sim.world().after(15 * SECOND, () -> order(best, Order.Kind.RECOVER, name));
+    sim.world().after(15 * SECOND, () -> operation(best, Operation.Kind.RECOVER, name));
   }
 
-  /** Gives an order, and confirms its plan at once. */
-  static void order(Machine machine, Order.Kind kind, String subject) {
-    machine.order(
-        new Order(kind, subject, "", kind.backedUp()),
+  /** Gives an operation, and confirms its plan at once. */
+  static void operation(Machine machine, Operation.Kind kind, String subject) {
+    machine.operation(
+        new Operation(kind, subject, "", kind.backedUp()),
         plan -> {
           if (!plan.done()) {
-            machine.order(new Order(kind, subject, plan.planId(), kind.backedUp()), done -> {});
+            machine.operation(
+                new Operation(kind, subject, plan.planId(), kind.backedUp()), done -> {});
           }
         });
   }

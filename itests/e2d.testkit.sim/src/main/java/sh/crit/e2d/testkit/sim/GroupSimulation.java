@@ -229,7 +229,9 @@ final class GroupSimulation {
         && new FinalChecks(sim).goal().isEmpty();
   }
 
-  /** Requires a complete cluster. Only other faults, which can hide a proof, excuse an order. */
+  /**
+   * Requires a complete cluster. Only other faults, which can hide a proof, excuse an operation.
+   */
   void awaitWhole(int seconds) {
     if (plan.turbulent()) {
       awaitWholeWithHelp(seconds);

@@ -47,7 +47,7 @@ enum GroupStory {
       case REBOOT -> new RoutineStories(run).reboot();
       case WARM_POOL -> new RoutineStories(run).warmPool();
       case KEPT_VOLUMES -> new RoutineStories(run).keepVolumes();
-      case SOLE_VOTER_LEAVES -> new RoutineStories(run).leaveByOrder();
+      case SOLE_VOTER_LEAVES -> new RoutineStories(run).leaveByOperation();
       case ZONE_LOST -> new LossStories(run).loseZone();
       case MINORITY_KILLED -> new LossStories(run).killMinority();
       case MAJORITY_KILLED -> new LossStories(run).killMajority();

@@ -11,14 +11,14 @@ import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.core.internal.operation.OrderService;
+import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
@@ -65,7 +65,7 @@ final class Machine {
     private SimScheduler scheduler;
     private Engine engine;
     private EngineParts parts;
-    private OrderService orders;
+    private OperationService operations;
     private SimGossip gossip;
     private SimProcess process;
   }
@@ -119,15 +119,16 @@ final class Machine {
   }
 
   /**
-   * Gives the appliance an order, if it runs. {@code then} receives the result of an accepted one.
+   * Gives the appliance an operation, if it runs. {@code then} receives the result of an accepted
+   * one.
    */
-  void order(Order order, Consumer<OrderView> then) {
+  void operation(Operation operation, Consumer<OperationView> then) {
     if (appliance == null) {
       return;
     }
     Appliance life = appliance;
-    life.scheduler.order(
-        () -> life.orders.order(order, line -> {}),
+    life.scheduler.operation(
+        () -> life.operations.operation(operation, line -> {}),
         result -> {
           World world = sim.world();
           if (result.ok()) {
@@ -135,7 +136,7 @@ final class Machine {
             then.accept(result.value());
           } else {
             String why = result.failure().getMessage();
-            world.note("n%d refuses to %s: %s", node() + 1, order.kind(), why);
+            world.note("n%d refuses to %s: %s", node() + 1, operation.kind(), why);
           }
         });
   }
@@ -211,7 +212,7 @@ final class Machine {
     instance = HexId.format(world.between(1L << 60, 1L << 62));
     life.engine = new Engine(config(), parts, sim.decisionMakerFor(node()));
     life.parts = parts;
-    life.orders = new OrderService(parts, life.engine, scheduler);
+    life.operations = new OperationService(parts, life.engine, scheduler);
     appliance = life;
     life.engine.start();
   }

@@ -3,7 +3,7 @@ package sh.crit.e2d.testkit.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /** A cluster looks lost to some nodes, and is not. */
 record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
@@ -138,6 +138,6 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
     // The invariants must not count data that the operator gives up.
     stopped.forEach(m -> m.machine().wipe(true));
     String ids = stopped.stream().map(GroupMachine::id).collect(Collectors.joining(" "));
-    GroupOperator.order(asked.machine(), Order.Kind.FORGET, run.toss() ? ids : "");
+    GroupOperator.operation(asked.machine(), Operation.Kind.FORGET, run.toss() ? ids : "");
   }
 }

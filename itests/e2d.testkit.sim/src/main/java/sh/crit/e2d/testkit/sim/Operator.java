@@ -6,26 +6,27 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 import sh.crit.e2d.testkit.sim.etcd.SimEtcdClient;
 
 /**
- * Gives orders at bad moments. It relies on the nodes to refuse what they can recognise as harmful.
- * It only considers what people alone can know, for example that a machine will not come back.
+ * Gives operations at bad moments. It relies on the nodes to refuse what they can recognise as
+ * harmful. It only considers what people alone can know, for example that a machine will not come
+ * back.
  */
 final class Operator {
   private static final long SECOND = 1_000_000_000L;
-  private static final List<Order.Kind> RACING =
+  private static final List<Operation.Kind> RACING =
       List.of(
-          Order.Kind.REMOVE,
-          Order.Kind.REMOVE,
-          Order.Kind.LEAVE,
-          Order.Kind.LEAVE,
-          Order.Kind.MOVE_LEADER,
-          Order.Kind.PAUSE,
-          Order.Kind.RESUME);
+          Operation.Kind.REMOVE,
+          Operation.Kind.REMOVE,
+          Operation.Kind.LEAVE,
+          Operation.Kind.LEAVE,
+          Operation.Kind.MOVE_LEADER,
+          Operation.Kind.PAUSE,
+          Operation.Kind.RESUME);
 
   private final Simulation sim;
   private final World world;
@@ -43,10 +44,12 @@ final class Operator {
       case ORDER_REMOVE -> remove(machine, random);
       case ORDER_PAUSE -> pause(machine, random);
       case ORDER_LEAVE -> leave(machine, random);
-      case ORDER_MOVE_LEADER -> order(machine, Order.Kind.MOVE_LEADER, "", () -> true, random);
+      case ORDER_MOVE_LEADER ->
+          operation(machine, Operation.Kind.MOVE_LEADER, "", () -> true, random);
       case ORDER_RACE -> race(machine, random);
       case ORDER_RECOVER -> recover(machine, random);
-      case ORDER_BOOTSTRAP -> order(machine, Order.Kind.BOOTSTRAP, "", this::allowEmpty, random);
+      case ORDER_BOOTSTRAP ->
+          operation(machine, Operation.Kind.BOOTSTRAP, "", this::allowEmpty, random);
       case ORDER_RESIZE -> resize(random);
       case ORDER_RESTORE -> restore(machine, random);
       case MEMBERS_GIVEN_UP -> giveUpAllBut(machine, random);
@@ -55,33 +58,33 @@ final class Operator {
   }
 
   /** Waits for a while if there is a plan, and confirms it if it is still sensible. */
-  private void order(
-      Machine at, Order.Kind kind, String subject, BooleanSupplier wise, SeededRandom random) {
+  private void operation(
+      Machine at, Operation.Kind kind, String subject, BooleanSupplier wise, SeededRandom random) {
     long thinking = random.between(SECOND / 10, random.chance(0.7) ? 2 * SECOND : 20 * SECOND);
-    order(at, kind, subject, wise, thinking, random.chance(0.5));
+    operation(at, kind, subject, wise, thinking, random.chance(0.5));
   }
 
-  private void order(
+  private void operation(
       Machine at,
-      Order.Kind kind,
+      Operation.Kind kind,
       String subject,
       BooleanSupplier wise,
       long thinking,
       boolean inAHurry) {
     boolean hurried = kind.backedUp() && inAHurry;
-    at.order(
-        new Order(kind, subject, "", hurried),
+    at.operation(
+        new Operation(kind, subject, "", hurried),
         plan -> {
           if (!plan.done()) {
-            Order confirmed = new Order(kind, subject, plan.planId(), hurried);
+            Operation confirmed = new Operation(kind, subject, plan.planId(), hurried);
             world.after(thinking, () -> confirm(at, confirmed, wise));
           }
         });
   }
 
-  private void confirm(Machine at, Order order, BooleanSupplier wise) {
+  private void confirm(Machine at, Operation operation, BooleanSupplier wise) {
     if (wise.getAsBoolean()) {
-      at.order(order, done -> {});
+      at.operation(operation, done -> {});
     }
   }
 
@@ -104,13 +107,14 @@ final class Operator {
   private void remove(Machine at, SeededRandom random) {
     Machine other = sim.machines().get(random.below(sim.machines().size()));
     String peerUrl = other.host().peerUrl();
-    order(at, Order.Kind.REMOVE, peerUrl, () -> sim.invariants().allowRemovalAt(peerUrl), random);
+    operation(
+        at, Operation.Kind.REMOVE, peerUrl, () -> sim.invariants().allowRemovalAt(peerUrl), random);
   }
 
   private void leave(Machine machine, SeededRandom random) {
-    order(
+    operation(
         machine,
-        Order.Kind.LEAVE,
+        Operation.Kind.LEAVE,
         "",
         () -> sim.invariants().consent().leave(machine.node()),
         random);
@@ -118,7 +122,7 @@ final class Operator {
   }
 
   private void pause(Machine machine, SeededRandom random) {
-    order(machine, Order.Kind.PAUSE, "", () -> true, random);
+    operation(machine, Operation.Kind.PAUSE, "", () -> true, random);
     resumeLater(machine, random);
   }
 
@@ -126,34 +130,35 @@ final class Operator {
     if (random.chance(0.7)) {
       world.after(
           random.between(SECOND, 60 * SECOND),
-          () -> order(machine, Order.Kind.RESUME, "", () -> isLeftInDoubt(machine), random));
+          () ->
+              operation(machine, Operation.Kind.RESUME, "", () -> isLeftInDoubt(machine), random));
     }
   }
 
-  /** Two people give orders at two nodes at nearly the same time, both with older plans. */
+  /** Two people give operations at two nodes at nearly the same time, both with older plans. */
   private void race(Machine one, SeededRandom random) {
     List<Machine> all = sim.machines();
     Machine other = all.get((one.node() + 1 + random.below(all.size())) % all.size());
     long thinking = random.between(SECOND / 10, 5 * SECOND);
     for (Machine at : List.of(one, other)) {
       Machine subject = all.get(random.below(all.size()));
-      Order.Kind kind = RACING.get(random.below(RACING.size()));
+      Operation.Kind kind = RACING.get(random.below(RACING.size()));
       boolean late = random.chance(0.2);
       long apart = random.between(0, late ? 20 * SECOND : SECOND / 5);
-      order(
+      operation(
           at,
           kind,
-          kind == Order.Kind.REMOVE ? subject.host().peerUrl() : "",
+          kind == Operation.Kind.REMOVE ? subject.host().peerUrl() : "",
           () -> allow(kind, at, subject),
           thinking + apart,
           random.chance(0.5));
-      if (kind == Order.Kind.LEAVE || kind == Order.Kind.PAUSE) {
+      if (kind == Operation.Kind.LEAVE || kind == Operation.Kind.PAUSE) {
         resumeLater(at, random);
       }
     }
   }
 
-  private boolean allow(Order.Kind kind, Machine at, Machine subject) {
+  private boolean allow(Operation.Kind kind, Machine at, Machine subject) {
     return switch (kind) {
       case REMOVE -> sim.invariants().allowRemovalAt(subject.host().peerUrl());
       case LEAVE -> sim.invariants().consent().leave(at.node());
@@ -165,15 +170,15 @@ final class Operator {
   /** Only if the majority is lost for good, and with the freshest remaining data. */
   private void recover(Machine machine, SeededRandom random) {
     String name = machine.snapshot().map(s -> s.seen().self().name()).orElse("");
-    order(
+    operation(
         machine,
-        Order.Kind.RECOVER,
+        Operation.Kind.RECOVER,
         name,
         () -> sim.invariants().isBestOfTheLost(machine.host()),
         random);
   }
 
-  /** The others are off when the order is given, and come back together long after it. */
+  /** The others are off when the operation is given, and come back together long after it. */
   private void giveUpAllBut(Machine machine, SeededRandom random) {
     if (gaveUp || !machine.hasWorkedFor(10 * SECOND)) {
       return;
@@ -184,7 +189,8 @@ final class Operator {
     others.forEach(Machine::powerOff);
     List<EtcdHost> hosts = others.stream().map(Machine::host).toList();
     BooleanSupplier known = () -> sim.invariants().consent().giveUp(hosts);
-    world.after(20 * SECOND, () -> order(machine, Order.Kind.RECOVER, name, known, SECOND, true));
+    world.after(
+        20 * SECOND, () -> operation(machine, Operation.Kind.RECOVER, name, known, SECOND, true));
     long back = random.between(60 * SECOND, 90 * SECOND);
     others.forEach(
         other -> world.after(back + random.between(0, SECOND / 5), other::startAppliance));
@@ -204,9 +210,9 @@ final class Operator {
       return;
     }
     restores = true;
-    order(
+    operation(
         machine,
-        Order.Kind.RESTORE,
+        Operation.Kind.RESTORE,
         "backup",
         () -> sim.invariants().consent().rewind(machine.host()),
         random);
@@ -241,7 +247,7 @@ final class Operator {
     }
   }
 
-  /** The appliance that had the order has crashed, so its result is unknown. */
+  /** The appliance that had the operation has crashed, so its result is unknown. */
   private boolean isLeftInDoubt(Machine machine) {
     return machine
         .diskContent()
@@ -257,14 +263,14 @@ final class Operator {
 
   private void resumeUntilDone(Machine machine) {
     if (machine.diskContent().stance() != Stance.ACTIVE || isLeftInDoubt(machine)) {
-      order(machine, Order.Kind.RESUME, "", () -> isLeftInDoubt(machine), SECOND, false);
+      operation(machine, Operation.Kind.RESUME, "", () -> isLeftInDoubt(machine), SECOND, false);
     }
-    // That order says to run it on each node.
+    // That operation says to run it on each node.
     if (!machine.diskContent().startsEmpty()
         && sim.machines().stream().anyMatch(m -> m.diskContent().startsEmpty())) {
-      order(machine, Order.Kind.BOOTSTRAP, "", this::allowEmpty, SECOND, false);
+      operation(machine, Operation.Kind.BOOTSTRAP, "", this::allowEmpty, SECOND, false);
     }
-    // An earlier order may still be in progress.
+    // An earlier operation may still be in progress.
     world.after(5 * SECOND, () -> resumeUntilDone(machine));
   }
 }

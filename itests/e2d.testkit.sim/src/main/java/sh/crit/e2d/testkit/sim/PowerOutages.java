@@ -62,7 +62,7 @@ record PowerOutages(Simulation sim, Site site, Site other) {
   }
 
   private static boolean prevails(Site winner, Site loser) {
-    return winner.owns() && !loser.runs() && loser.waitsForOrder();
+    return winner.owns() && !loser.runs() && loser.waitsForOperation();
   }
 
   private void meetUnrecordedSuccessor() {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.CloudMachine;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.testkit.sim.etcd.EtcdDisk;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
@@ -152,13 +152,13 @@ record RoutineStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
     }
   }
 
-  void leaveByOrder() {
+  void leaveByOperation() {
     run.expectService();
     run.addSpares(1);
     GroupMachine voter = run.voters().get(0);
     run.sim().invariants().consent().leave(voter.machine().node());
     for (int i = 0; i < 20 && voter.machine().diskContent().stance() != Stance.LEFT; i++) {
-      GroupOperator.order(voter.machine(), Order.Kind.LEAVE, "");
+      GroupOperator.operation(voter.machine(), Operation.Kind.LEAVE, "");
       run.pass(10);
     }
     run.await(60, "the hand-over", () -> voter.machine().host().disk().data().isEmpty());

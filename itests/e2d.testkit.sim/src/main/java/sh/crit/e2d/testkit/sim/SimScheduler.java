@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.core.internal.engine.Scheduler;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 
 /**
  * One appliance's decision thread and worker threads in virtual time. After a crash nothing more
@@ -22,7 +22,7 @@ import sh.crit.e2d.core.internal.operation.OrderWait;
  * <p>Work on the worker threads may be delayed at each operation. Everything else continues
  * meanwhile, and the appliance may crash in the middle.
  */
-final class SimScheduler implements Scheduler, OrderWait {
+final class SimScheduler implements Scheduler, OperationWait {
   private static final long MILLI = 1_000_000L;
   private static final long MOMENT = 100 * MILLI;
   private static final double HELD_UP = 0.1;
@@ -174,10 +174,10 @@ final class SimScheduler implements Scheduler, OrderWait {
     }
   }
 
-  /** Runs an order, but not before blocking operations allow it to wait for the engine. */
-  <T> void order(Callable<T> work, Consumer<Result<T>> then) {
+  /** Runs an operation, but not before blocking operations allow it to wait for the engine. */
+  <T> void operation(Callable<T> work, Consumer<Result<T>> then) {
     if (world.isInsideOfAnEvent() || frozenFor() > 0) {
-      world.after(Math.max(MOMENT, frozenFor()), () -> order(work, then));
+      world.after(Math.max(MOMENT, frozenFor()), () -> operation(work, then));
     } else {
       perform(work, then);
     }

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.internal.owner.Party;
 
@@ -81,19 +81,21 @@ final class Site {
     }
   }
 
-  /** Gives the order that the nodes name. */
+  /** Gives the operation that the nodes name. */
   void takeOver() {
-    order(Order.Kind.TAKEOVER, "");
+    operation(Operation.Kind.TAKEOVER, "");
   }
 
   void recover() {
-    order(Order.Kind.RECOVER, first().configuredName());
+    operation(Operation.Kind.RECOVER, first().configuredName());
   }
 
   /** Gives the first node a command, and confirms its plan. */
-  void order(Order.Kind kind, String subject) {
-    Order order = new Order(kind, subject, "", kind.backedUp());
-    first().order(order, plan -> first().order(order.confirmed(plan.planId()), done -> {}));
+  void operation(Operation.Kind kind, String subject) {
+    Operation operation = new Operation(kind, subject, "", kind.backedUp());
+    first()
+        .operation(
+            operation, plan -> first().operation(operation.confirmed(plan.planId()), done -> {}));
   }
 
   private Machine first() {
@@ -161,7 +163,7 @@ final class Site {
         > machines.size();
   }
 
-  boolean waitsForOrder() {
+  boolean waitsForOperation() {
     return machines.stream()
         .allMatch(m ->
             m.snapshot()

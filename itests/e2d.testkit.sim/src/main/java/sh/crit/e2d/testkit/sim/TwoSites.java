@@ -140,7 +140,7 @@ public final class TwoSites {
     pass(clientSeconds);
     sim.store().loading(false);
     sites.get(0).link(true);
-    await(sites.get(0)::waitsForOrder, "the former site does not name its successor");
+    await(sites.get(0)::waitsForOperation, "the former site does not name its successor");
   }
 
   /** See {@link PowerOutages#loadDiscoverySlowly}. */
@@ -251,8 +251,8 @@ public final class TwoSites {
     await(
         () ->
             doBothAlert()
-                || (sites.stream().anyMatch(Site::waitsForOrder)
-                    && sites.stream().allMatch(site -> site.serves() || site.waitsForOrder())),
+                || (sites.stream().anyMatch(Site::waitsForOperation)
+                    && sites.stream().allMatch(site -> site.serves() || site.waitsForOperation())),
         "a site neither serves with an alert nor names the owner");
     Optional<Site> waiting = sites.stream().filter(site -> !site.serves()).findFirst();
     if (waiting.isEmpty()) {

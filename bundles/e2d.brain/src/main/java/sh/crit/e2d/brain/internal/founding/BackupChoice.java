@@ -65,7 +65,7 @@ public final class BackupChoice {
         .orElse("");
   }
 
-  /** The cluster that the backup replaces by the operator's order; 0 for none. */
+  /** The cluster that the backup replaces by the operator's operation; 0 for none. */
   static long instead(RuleContext context) {
     return ordered(context).map(Rewind::clusterId).orElse(0L);
   }

@@ -313,8 +313,8 @@ public final class Bootstrap {
   }
 
   /**
-   * An order to restore a backup in place ends all promises, so the ballot numbers start again. The
-   * order's ID keeps the tokens unique.
+   * An operation to restore a backup in place ends all promises, so the ballot numbers start again.
+   * The order's ID keeps the tokens unique.
    */
   private static String token(RuleContext context, long number) {
     String order = InPlaceRestore.decidedOrder(context).map(r -> "-" + r.mark()).orElse("");

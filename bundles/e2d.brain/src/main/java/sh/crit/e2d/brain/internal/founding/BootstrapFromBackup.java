@@ -42,7 +42,7 @@ public final class BootstrapFromBackup {
     return alone ? Situation.SINGLE_FOUNDS : Situation.BOOTSTRAP_TOGETHER;
   }
 
-  /** Waits while the cluster whose backup would be restored without an order may live. */
+  /** Waits while the cluster whose backup would be restored without an operation may live. */
   public static Optional<Decision> awaitOwner(RuleContext context) {
     return BackupChoice.kind(context) == BackupState.Kind.HOLDS
             && BackupChoice.instead(context) == 0

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
- * Restores a backup in place of a running cluster, by the operator's order (situation 21).
+ * Restores a backup in place of a running cluster, by the operator's operation (situation 21).
  *
  * <p>The node with the order offers it. Each other member saves the offer, stops its etcd, and then
  * waits. When all have done so, the node with the order decides. Now all data of the old cluster is
@@ -70,13 +70,13 @@ public final class InPlaceRestore {
         : context.memory().withRestoreProgress(before.withOffered(since));
   }
 
-  /** The next step for such an order. Empty when there is none, or it is carried out. */
+  /** The next step for such an operation. Empty when there is none, or it is carried out. */
   public static Optional<Decision> decide(RuleContext context) {
     Optional<Rewind> own = own(context);
     if (own.isEmpty()) {
       return heard(context).or(() -> removedMembersData(context));
     }
-    DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_ORDERED);
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_REQUESTED);
     if (own.get().decided()) {
       return decided(context, own.get(), builder);
     }
@@ -143,7 +143,7 @@ public final class InPlaceRestore {
         .filter(r -> r.concerns(context.self().peerUrl()))
         .filter(r -> context.etcd().running() && !ConfigurationConflicts.hasOutdatedPeer(context))
         .findFirst()
-        .map(r -> standBy(new DecisionBuilder(context, Situation.RESTORE_ORDERED), r));
+        .map(r -> standBy(new DecisionBuilder(context, Situation.RESTORE_REQUESTED), r));
   }
 
   /**
@@ -160,7 +160,7 @@ public final class InPlaceRestore {
                 .allMatch(
                     m -> context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
         .map(r ->
-            new DecisionBuilder(context, Situation.RESTORE_ORDERED)
+            new DecisionBuilder(context, Situation.RESTORE_REQUESTED)
                 .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way", 0)));
   }
 

@@ -5,8 +5,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order.Kind;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.Operation.Kind;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -15,7 +15,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 import sh.crit.e2d.spi.command.CommandSpec.Wait;
 
 /**
- * Defragments etcd. Unlike those of {@link OrderCommand}, this command works on a companion too.
+ * Defragments etcd. Unlike those of {@link OperationCommand}, this command works on a companion
+ * too.
  */
 @Component
 @CommandSpec(
@@ -24,8 +25,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     section = Section.MAINTENANCE,
     flags = {
       "--all: defragments every member of the cluster",
-      OrderCommand.CONFIRM_IF_NEEDED,
-      Orders.WITHOUT_BACKUP
+      OperationCommand.CONFIRM_IF_NEEDED,
+      Operations.WITHOUT_BACKUP
     },
     timeout = Wait.UNLIMITED)
 public final class DefragCommand implements Command {
@@ -38,6 +39,6 @@ public final class DefragCommand implements Command {
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
-    return Orders.give(appliance, Kind.DEFRAG, call.has("--all") ? "all" : "", call);
+    return Operations.give(appliance, Kind.DEFRAG, call.has("--all") ? "all" : "", call);
   }
 }

@@ -51,7 +51,7 @@ public final class HealthCommand implements Command {
     if (!(appliance instanceof ClusterManager)) {
       throw call.refused(CompanionView.REFUSAL + "; it knows no other nodes");
     }
-    Nodes others = nodes.orElseThrow(() -> call.refused(OrderCommand.NO_NODES));
+    Nodes others = nodes.orElseThrow(() -> call.refused(OperationCommand.NO_NODES));
     return call.has("--all")
         ? new CommandResult<>(
             others.health(),

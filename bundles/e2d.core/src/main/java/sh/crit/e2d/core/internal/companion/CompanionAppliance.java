@@ -40,10 +40,10 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.BackupView;
@@ -263,29 +263,33 @@ public final class CompanionAppliance implements NodeService {
   }
 
   @Override
-  public OrderView order(Order order, Consumer<String> progress) throws E2dException {
-    if (order.kind() == Order.Kind.DEFRAG) {
+  public OperationView operation(Operation operation, Consumer<String> progress)
+      throws E2dException {
+    if (operation.kind() == Operation.Kind.DEFRAG) {
       ClusterReading all = withQuorum().view().current().orElseThrow();
-      PreparedOrder plan = setup.defrag().prepare(all, order.withoutBackup(), progress);
-      return confirmations.decide(order, plan, plan.action());
+      PreparedOperation plan = setup.defrag().prepare(all, operation.withoutBackup(), progress);
+      return confirmations.decide(operation, plan, plan.action());
     }
-    if (order.kind() != Order.Kind.UNDELETE) {
+    if (operation.kind() != Operation.Kind.UNDELETE) {
       throw new E2dException(ErrorCode.PRECONDITION_FAILED, "order", "", CompanionView.REFUSAL);
     }
     ClusterReading cluster = withQuorum().view().current().orElseThrow();
     UndeleteTarget targets = new UndeleteTarget(setup.client(), setup.undeletions());
     // Only the source is known to continue the history that the plan is made from.
     Undeletions.Target target = targets.of(cluster, List.of(cluster.endpoint()));
-    PreparedOrder plan =
+    PreparedOperation plan =
         targets
             .planner()
             .prepare(
-                (Order.Undelete) order.intent(), !order.confirmation().isEmpty(), target, progress);
-    return confirmations.decide(order, plan, plan.action());
+                (Operation.Undelete) operation.intent(),
+                !operation.confirmation().isEmpty(),
+                target,
+                progress);
+    return confirmations.decide(operation, plan, plan.action());
   }
 
   @Override
-  public List<PastOrderView> pastOrders() {
+  public List<PastOperationView> pastOperations() {
     return confirmations.past();
   }
 

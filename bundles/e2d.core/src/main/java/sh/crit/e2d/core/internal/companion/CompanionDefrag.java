@@ -19,13 +19,13 @@ import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** Plans a companion's defragmentation, for {@code e2d defrag} and in the maintenance window. */
@@ -56,7 +56,7 @@ public final class CompanionDefrag {
       Supplier<Optional<Snapshots>> snapshots,
       InstantSource clock,
       LongSupplier nanos,
-      OrderWait waiting) {
+      OperationWait waiting) {
 
     Duration since(long begin) {
       return Duration.ofNanos(nanos.getAsLong() - begin);
@@ -101,7 +101,7 @@ public final class CompanionDefrag {
   }
 
   /** Plans to defragment every voter, and changes nothing. Any thread may call. */
-  public PreparedOrder prepare(
+  public PreparedOperation prepare(
       ClusterReading known, boolean withoutBackup, Consumer<String> progress) throws E2dException {
     HealthyCluster cluster = HealthyCluster.require(parts.client(), known);
     parts.requireDisk(cluster.leader());
@@ -117,7 +117,7 @@ public final class CompanionDefrag {
             ? "a backup is taken first; if that fails, nothing is done"
             : "no backup is taken first"
                 + (withoutBackup ? "" : ", because another companion takes the backups"));
-    PreparedOrder.Action action =
+    PreparedOperation.Action action =
         () -> {
           List<String> done = new ArrayList<>(backup ? List.of(backUp(progress)) : List.of());
           done.addAll(
@@ -125,7 +125,7 @@ public final class CompanionDefrag {
           warning = Optional.empty();
           return done;
         };
-    return new PreparedOrder(HealthyCluster.basis(known) + backup, effects, action, true);
+    return new PreparedOperation(HealthyCluster.basis(known) + backup, effects, action, true);
   }
 
   private List<String> describe(HealthyCluster cluster) {

@@ -241,7 +241,7 @@ public final class Engine implements AutoCloseable {
     return done;
   }
 
-  /** Takes the backup store from its owner by an order. */
+  /** Takes the backup store from its owner by an operation. */
   public CompletableFuture<Void> takeStore() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     scheduler.execute(() -> observer.owner().takeOver(config, done));

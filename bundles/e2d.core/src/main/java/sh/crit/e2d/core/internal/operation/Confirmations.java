@@ -10,64 +10,65 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /**
- * Carries an order out if it needs no confirmation, or if its plan is the one that the operator has
- * confirmed. Remembers the last orders. Any thread may call.
+ * Carries an operation out if it needs no confirmation, or if its plan is the one that the operator
+ * has confirmed. Remembers the last operations. Any thread may call.
  */
 public final class Confirmations {
 
   private static final Logger LOG = LoggerFactory.getLogger(Confirmations.class);
 
-  private final OrderLog log;
+  private final OperationLog log;
 
   public Confirmations(InstantSource clock) {
-    log = new OrderLog(clock);
+    log = new OperationLog(clock);
   }
 
   /** Returns the plan, or runs the action and returns its result. */
-  public OrderView decide(Order order, PreparedOrder prepared, PreparedOrder.Action action)
+  public OperationView decide(
+      Operation operation, PreparedOperation prepared, PreparedOperation.Action action)
       throws E2dException {
-    String commandLine = commandLine(order);
+    String commandLine = commandLine(operation);
     String id = id(commandLine, prepared);
-    boolean grave = order.kind().needsConfirmation() || prepared.grave();
-    if (grave && order.confirmation().isEmpty()) {
-      return new OrderView(commandLine, false, id, prepared.effects());
+    boolean grave = operation.kind().needsConfirmation() || prepared.grave();
+    if (grave && operation.confirmation().isEmpty()) {
+      return new OperationView(commandLine, false, id, prepared.effects());
     }
-    if (!order.confirmation().isEmpty() && !order.confirmation().equals(id)) {
+    if (!operation.confirmation().isEmpty() && !operation.confirmation().equals(id)) {
       throw changed(
-          order,
+          operation,
           "this is not the plan of confirmation '"
-              + order.confirmation()
+              + operation.confirmation()
               + "': the situation has changed since, or it was another command. Nothing was done;"
               + " check the plan again");
     }
     LOG.info("command accepted: {}", KeyNames.hide(commandLine));
-    return new OrderView(commandLine, true, "", log.record(commandLine, action));
+    return new OperationView(commandLine, true, "", log.record(commandLine, action));
   }
 
-  /** Like {@link sh.crit.e2d.internal.node.NodeService#pastOrders}. */
-  public List<PastOrderView> past() {
+  /** Like {@link sh.crit.e2d.internal.node.NodeService#pastOperations}. */
+  public List<PastOperationView> past() {
     return log.newestFirst();
   }
 
-  static E2dException changed(Order order, String why) {
-    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", commandLine(order), why);
+  static E2dException changed(Operation operation, String why) {
+    return new E2dException(ErrorCode.PRECONDITION_FAILED, "order", commandLine(operation), why);
   }
 
-  private static String commandLine(Order order) {
-    String verb = order.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    if (order.kind() == Order.Kind.UNDELETE) {
-      return verb + " " + KeyNames.quote(order.subject());
+  private static String commandLine(Operation operation) {
+    String verb = operation.kind().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    if (operation.kind() == Operation.Kind.UNDELETE) {
+      return verb + " " + KeyNames.quote(operation.subject());
     }
-    return order.subject().isEmpty() ? verb : verb + " " + order.subject();
+    return operation.subject().isEmpty() ? verb : verb + " " + operation.subject();
   }
 
-  private static String id(String commandLine, PreparedOrder prepared) {
+  private static String id(String commandLine, PreparedOperation prepared) {
     CRC32C sum = new CRC32C();
     sum.update((commandLine + "\n" + prepared.basis()).getBytes(StandardCharsets.UTF_8));
     return String.format(Locale.ROOT, "%08x", sum.getValue());

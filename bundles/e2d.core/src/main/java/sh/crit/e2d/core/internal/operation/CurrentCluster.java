@@ -28,7 +28,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 
 /**
- * The cluster as an order finds it: read with a quorum now, and each voter asked whether it
+ * The cluster as an operation finds it: read with a quorum now, and each voter asked whether it
  * answers.
  */
 public final class CurrentCluster {
@@ -50,8 +50,8 @@ public final class CurrentCluster {
   /**
    * Reads the cluster.
    *
-   * @throws E2dException NO_QUORUM or UNREACHABLE; no order about a cluster is carried out without
-   *     a quorum
+   * @throws E2dException NO_QUORUM or UNREACHABLE; no operation about a cluster is carried out
+   *     without a quorum
    */
   public static CurrentCluster read(EtcdCluster client, Engine engine) throws E2dException {
     List<String> endpoints = engine.snapshot().map(s -> Endpoints.of(s.seen())).orElse(List.of());
@@ -133,7 +133,7 @@ public final class CurrentCluster {
   /**
    * Refuses while another member is leaving, because the plan would count on it.
    *
-   * @param but the member that the order is about
+   * @param but the member that the operation is about
    * @throws E2dException PRECONDITION_FAILED when another one is leaving
    */
   public void requireNoneLeaving(List<NodeInfo> present, Member but) throws E2dException {
@@ -178,7 +178,7 @@ public final class CurrentCluster {
     return reading.members().stream().flatMap(m -> m.clientUrls().stream()).toList();
   }
 
-  /** The node that the order was given to. */
+  /** The node that the operation was given to. */
   public String node() {
     return node;
   }

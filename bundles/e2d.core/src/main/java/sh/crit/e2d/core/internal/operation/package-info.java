@@ -1,5 +1,5 @@
 /**
- * Operations are the changes that an operator requests with a command. {@code OrderService} plans
- * each one, checks its confirmation and runs it.
+ * Operations are the changes that an operator requests with a command. {@code OperationService}
+ * plans each one, checks its confirmation and runs it.
  */
 package sh.crit.e2d.core.internal.operation;

@@ -31,7 +31,7 @@ import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionAppliance;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
@@ -124,7 +124,7 @@ public final class CompanionComponent {
             () -> Optional.ofNullable(snapshots),
             InstantSource.system(),
             System::nanoTime,
-            OrderWait.REAL);
+            OperationWait.REAL);
     appliance =
         new CompanionAppliance(
             new CompanionAppliance.Setup(

@@ -23,7 +23,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.ThreadScheduler;
 import sh.crit.e2d.core.internal.engine.owner.OwnerParts;
-import sh.crit.e2d.core.internal.operation.OrderService;
+import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.core.internal.operation.restart.PodSetReader;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
@@ -56,7 +56,7 @@ final class CoreAssembly implements AutoCloseable {
   private final StoreRestorer restorer;
   private final Engine engine;
   private final PodSetReader pods;
-  private final OrderService orders;
+  private final OperationService operations;
   private final ApplianceService appliance;
   private volatile CoreConfig config;
 
@@ -84,12 +84,12 @@ final class CoreAssembly implements AutoCloseable {
     EngineParts parts = engineParts(new RememberingStateStore(store, data), files);
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
     pods = new PodSetReader(services.orchestrator(), this::matches, scheduler::nanos);
-    orders = new OrderService(parts, engine, standby, services.undeletions(), pods);
+    operations = new OperationService(parts, engine, standby, services.undeletions(), pods);
     appliance =
         new ApplianceService(
             parts,
             engine,
-            orders,
+            operations,
             this::warnings,
             lost::warnings,
             () -> discovery.explained(providers.askNow()),
@@ -149,9 +149,12 @@ final class CoreAssembly implements AutoCloseable {
     scheduler.repeat(
         "database space maintenance", Duration.ofSeconds(15), LASTING, appliance::lookAfterSpace);
     scheduler.repeat(
-        "CORRUPT alarm handling", Duration.ofSeconds(2), LASTING, orders.corruption()::maintain);
+        "CORRUPT alarm handling",
+        Duration.ofSeconds(2),
+        LASTING,
+        operations.corruption()::maintain);
     scheduler.repeat(
-        "the update of pods", Duration.ofSeconds(2), LASTING, orders.updates()::follow);
+        "the update of pods", Duration.ofSeconds(2), LASTING, operations.updates()::follow);
   }
 
   /** Passes a changed configuration to the running parts. */
@@ -223,8 +226,8 @@ final class CoreAssembly implements AutoCloseable {
     return engine;
   }
 
-  OrderService orders() {
-    return orders;
+  OperationService operations() {
+    return operations;
   }
 
   ProviderDiscovery providers() {
@@ -238,7 +241,7 @@ final class CoreAssembly implements AutoCloseable {
   /** Ends all work; etcd keeps running. */
   @Override
   public void close() {
-    orders.close();
+    operations.close();
     standby.close();
     engine.close();
     restorer.close();

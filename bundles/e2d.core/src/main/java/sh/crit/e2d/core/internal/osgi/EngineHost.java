@@ -8,7 +8,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyHost;
 
 /** Answers the standby's questions about a node from its engine. */
@@ -76,7 +76,8 @@ final class EngineHost implements StandbyHost {
   }
 
   @Override
-  public PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException {
-    return core.orders().restoreFollowed(backup, last);
+  public PreparedOperation restore(String backup, PreparedOperation.Action last)
+      throws E2dException {
+    return core.operations().restoreFollowed(backup, last);
   }
 }

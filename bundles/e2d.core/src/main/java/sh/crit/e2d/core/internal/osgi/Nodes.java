@@ -3,7 +3,7 @@ package sh.crit.e2d.core.internal.osgi;
 import java.util.List;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /**
  * The nodes of the cluster, reached through this one. An OSGi service, registered while core and
@@ -29,8 +29,8 @@ public interface Nodes {
   NodeHealthView health(String node) throws E2dException;
 
   /**
-   * Restarts the etcd of one node, like {@link Order.Kind#RESTART} on that node. Blocks until it
-   * serves again.
+   * Restarts the etcd of one node, like {@link Operation.Kind#RESTART} on that node. Blocks until
+   * it serves again.
    *
    * @param node its name
    * @return what was done, one line each

@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /**
  * Restarts the cluster's etcds one after the other. Each node restarts its own, after checking that
@@ -54,7 +54,7 @@ final class RollingRestart {
 
   /** Restarts the etcd of this node. */
   List<String> own() throws E2dException {
-    return appliance.order(new Order.Restart(Optional.empty()).order()).effects();
+    return appliance.operation(new Operation.Restart(Optional.empty()).operation()).effects();
   }
 
   /** The leader restarts last, so that leadership moves only once. */

@@ -23,8 +23,8 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.core.internal.engine.step.RequestedRestart;
-import sh.crit.e2d.core.internal.operation.OrderService;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationService;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.core.internal.operation.maintenance.SpaceMaintenance;
 import sh.crit.e2d.core.internal.operation.restart.ConfigReconciler;
 import sh.crit.e2d.internal.cluster.Ailment;
@@ -41,9 +41,9 @@ import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.PastOrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -65,8 +65,8 @@ public final class ApplianceService implements ClusterManager {
   private final Engine engine;
   private final StatusReport status;
   private final HealthReport health;
-  private final OrderService orders;
-  private final OrderCompletion completion;
+  private final OperationService operations;
+  private final OperationCompletion completion;
   private final ConfigReconciler reconciler;
   private final SpaceMaintenance space;
   private final MemberReport members;
@@ -91,7 +91,7 @@ public final class ApplianceService implements ClusterManager {
   public ApplianceService(
       EngineParts parts,
       Engine engine,
-      OrderService orders,
+      OperationService operations,
       Supplier<List<Notice>> warnings,
       Supplier<List<String>> lostFiles,
       Supplier<DiscoveryView> discovery,
@@ -103,14 +103,14 @@ public final class ApplianceService implements ClusterManager {
         new BackupReport(() -> !engine.config().backupUrl().isEmpty(), snapshots);
     this.parts = parts;
     this.engine = engine;
-    this.orders = orders;
+    this.operations = operations;
     this.completion =
-        new OrderCompletion(
+        new OperationCompletion(
             () -> engine.snapshot().filter(any -> !engine.isClosed()),
             parts.restorer()::underWay,
-            OrderWait.REAL);
-    this.reconciler = new ConfigReconciler(parts, engine, orders);
-    this.space = orders.space();
+            OperationWait.REAL);
+    this.reconciler = new ConfigReconciler(parts, engine, operations);
+    this.space = operations.space();
     this.status =
         new StatusReport(
             parts,
@@ -119,7 +119,7 @@ public final class ApplianceService implements ClusterManager {
             backups,
             certificates,
             reconciler,
-            orders.updates(),
+            operations.updates(),
             () ->
                 standby.get().filter(part -> part.role() == StandbyView.Role.STANDBY).isPresent());
     this.health = new HealthReport(parts, () -> engine.config().clientUrl(), lostFiles, backups);
@@ -132,7 +132,9 @@ public final class ApplianceService implements ClusterManager {
 
   private List<Notice> withOwn(List<Notice> warnings) {
     return Notice.concat(
-        space.notices(), WarningCode.ALARM_CORRUPT.all(orders.corruption().warning()), warnings);
+        space.notices(),
+        WarningCode.ALARM_CORRUPT.all(operations.corruption().warning()),
+        warnings);
   }
 
   @Override
@@ -290,7 +292,7 @@ public final class ApplianceService implements ClusterManager {
         Stream.of(
                 next.waitingFor(),
                 Notice.messages(reconciler.waiting()),
-                Notice.messages(orders.updates().waiting()),
+                Notice.messages(operations.updates().waiting()),
                 space.plan())
             .flatMap(List::stream)
             .toList(),
@@ -309,8 +311,9 @@ public final class ApplianceService implements ClusterManager {
   }
 
   @Override
-  public OrderView order(Order order, Consumer<String> progress) throws E2dException {
-    return completion.await(order, orders.order(order, progress), progress);
+  public OperationView operation(Operation operation, Consumer<String> progress)
+      throws E2dException {
+    return completion.await(operation, operations.operation(operation, progress), progress);
   }
 
   /**
@@ -335,13 +338,13 @@ public final class ApplianceService implements ClusterManager {
   }
 
   @Override
-  public List<PastOrderView> pastOrders() {
-    return orders.past();
+  public List<PastOperationView> pastOperations() {
+    return operations.past();
   }
 
   @Override
   public List<String> newerBackups(String backup) throws E2dException {
-    return orders.newerBackups(backup);
+    return operations.newerBackups(backup);
   }
 
   /** Waits for the current step first, because that may be starting etcd. */
@@ -352,7 +355,7 @@ public final class ApplianceService implements ClusterManager {
     // A node that says it is stopping records no changes any more.
     snapshots.get().ifPresent(Snapshots::storeChanges);
     stopping = true;
-    orders.close();
+    operations.close();
     try {
       engine.quiesce().get(STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {
@@ -360,7 +363,7 @@ public final class ApplianceService implements ClusterManager {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    orders.beforeStop();
+    operations.beforeStop();
     parts.process().stop(machineGoes ? LAST_STOP_TIMEOUT : STOP_TIMEOUT);
     if (machineGoes || mayHaveUnsavedWrites()) {
       engine.snapshot().ifPresent(last -> shutdown.storeLastWrites(parts, last));

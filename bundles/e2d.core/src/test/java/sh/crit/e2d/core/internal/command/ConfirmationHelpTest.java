@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.operation.Order.Kind;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.Operation.Kind;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.spi.command.CommandSpec;
 
 class ConfirmationHelpTest {
@@ -16,7 +16,7 @@ class ConfirmationHelpTest {
   @Test
   void helpPromisesAPlanOnlyIfTheCommandAlwaysShowsOne() {
     List<CommandSpec> specs =
-        Stream.of(OrderCommand.class, DefragCommand.class)
+        Stream.of(OperationCommand.class, DefragCommand.class)
             .flatMap(type -> Stream.of(type.getAnnotationsByType(CommandSpec.class)))
             .toList();
 
@@ -26,7 +26,7 @@ class ConfirmationHelpTest {
             .filter(name -> kind(name).needsConfirmation())
             .collect(Collectors.joining(" ")),
         specs.stream()
-            .filter(spec -> List.of(spec.flags()).contains(Orders.CONFIRM))
+            .filter(spec -> List.of(spec.flags()).contains(Operations.CONFIRM))
             .map(CommandSpec::name)
             .collect(Collectors.joining(" ")));
   }

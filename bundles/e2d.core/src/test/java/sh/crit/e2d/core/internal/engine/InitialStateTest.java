@@ -14,7 +14,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.cluster.RestoreTerms;
 class InitialStateTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private ClusterSpec spec = ClusterSpec.of(3, "token", MINUTE, MINUTE);
   private int starts;
 

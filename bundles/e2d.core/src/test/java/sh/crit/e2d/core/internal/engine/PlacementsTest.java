@@ -13,17 +13,17 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.observe.Endpoints;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Placement;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /** What a node saves about machines that are gone, and what it no longer asks them. */
 class PlacementsTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   @Test
   void outlastARestart(@TempDir Path dir) throws E2dException {
@@ -38,7 +38,7 @@ class PlacementsTest {
   void aNodeIsForgottenUntilItIsHeardAgain() throws E2dException {
     bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
     bench.heard("n3", 3, Duration.ofMinutes(1), false, DataDescriptor.absent());
-    bench.order(Order.Kind.FORGET, "");
+    bench.operation(Operation.Kind.FORGET, "");
     assertEquals(List.of(new Placement("i2", 0, "", true)), bench.observed().state().placements());
 
     bench.heard("n2", 2, Duration.ZERO, true, Observations.intact(false));
@@ -49,7 +49,8 @@ class PlacementsTest {
   void anUnknownMachineIdGivesUpNothing() {
     bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
     String refusal =
-        assertThrows(E2dException.class, () -> bench.order(Order.Kind.FORGET, "i-9")).getMessage();
+        assertThrows(E2dException.class, () -> bench.operation(Operation.Kind.FORGET, "i-9"))
+            .getMessage();
     assertTrue(refusal.contains("with the ID 'i-9'"), refusal);
   }
 
@@ -59,7 +60,8 @@ class PlacementsTest {
     bench.heard("n3", 3, Duration.ZERO, false, Observations.intact(false));
 
     String refusal =
-        assertThrows(E2dException.class, () -> bench.order(Order.Kind.FORGET, "")).getMessage();
+        assertThrows(E2dException.class, () -> bench.operation(Operation.Kind.FORGET, ""))
+            .getMessage();
     assertTrue(refusal.contains("e2d recover --from n3"), refusal);
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.observe.ObservationNotes;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
@@ -20,7 +20,7 @@ import sh.crit.e2d.core.internal.engine.step.StepRunner;
 class RemovedNodeTest {
   private static final NodeState HELD = NodeState.NEW.withName("n1").withHeldData(true);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   private void run(Step step, NodeState before) {
     bench.onDisk = Observations.intact(false);

@@ -14,13 +14,13 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 
 /** How an initial member starts with a backup. */
 class RestoreStepsTest {
@@ -34,7 +34,7 @@ class RestoreStepsTest {
           0,
           RestoreTerms.NONE);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final NodeState promised =
       NodeState.NEW.withName("n1").withVote(BALLOT).withStartEmpty(true);
 
@@ -51,7 +51,7 @@ class RestoreStepsTest {
   /** An interrupted restore leaves gigabytes that nothing else would delete. */
   @Test
   void deletesLeftoversOfAnEarlierRestoreAtStart() {
-    assertThrows(E2dException.class, () -> bench.plan(Order.Kind.BOOTSTRAP, ""));
+    assertThrows(E2dException.class, () -> bench.plan(Operation.Kind.BOOTSTRAP, ""));
 
     assertEquals(List.of("tidy"), bench.backups.done);
   }

@@ -10,14 +10,14 @@ import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.notice.Notice;
 
 class RoundTriggersTest {
   private static final Duration SHORT = Duration.ofMillis(50);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final RoundTriggers triggers = new RoundTriggers(bench.parts(), () -> {}, () -> false);
 
   private void pause(NodeStatus status, Duration time) {

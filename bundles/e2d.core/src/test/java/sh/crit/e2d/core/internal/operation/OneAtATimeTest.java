@@ -16,17 +16,17 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
-import sh.crit.e2d.internal.operation.Order.Kind;
+import sh.crit.e2d.core.internal.OperationBench;
+import sh.crit.e2d.internal.operation.Operation.Kind;
 
 /**
- * Orders that change the cluster are carried out one after the other, on whichever node they are
- * given.
+ * Operations that change the cluster are carried out one after the other, on whichever node they
+ * are given.
  */
 class OneAtATimeTest {
   private static final String OTHER = "'remove n2' on n3 since 2026-01-02T03:04:05Z";
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   OneAtATimeTest() {
     bench.onDisk = Observations.intact(false);
@@ -42,7 +42,7 @@ class OneAtATimeTest {
 
     Map.of(Kind.REMOVE, "n3", Kind.LEAVE, "", Kind.MOVE_LEADER, "n2")
         .forEach((kind, subject) -> {
-          E2dException e = assertThrows(E2dException.class, () -> bench.order(kind, subject));
+          E2dException e = assertThrows(E2dException.class, () -> bench.operation(kind, subject));
 
           assertEquals(ErrorCode.REFUSED_FOR_NOW, e.code());
           assertTrue(e.getMessage().contains(OTHER + "; nothing was changed"), e.getMessage());
@@ -52,11 +52,11 @@ class OneAtATimeTest {
   }
 
   @Test
-  void ordersAboutThisNodeNeedNoLock() throws Exception {
+  void operationsAboutThisNodeNeedNoLock() throws Exception {
     bench.lock.claim = Optional.of(OTHER);
 
-    bench.order(Kind.PAUSE, "");
-    bench.order(Kind.RESUME, "");
+    bench.operation(Kind.PAUSE, "");
+    bench.operation(Kind.RESUME, "");
     bench.plan(Kind.REMOVE, "n3");
 
     assertEquals(Stance.ACTIVE, bench.state.stance());
@@ -64,7 +64,7 @@ class OneAtATimeTest {
 
   @Test
   void takesTheLockInTheNodesNameAndReleasesIt() throws Exception {
-    bench.order(Kind.REMOVE, "n3");
+    bench.operation(Kind.REMOVE, "n3");
 
     assertEquals(List.of("'remove n3' on n1 since 1970-01-01T00:00:00Z"), bench.lock.claims);
     assertEquals(Optional.empty(), bench.lock.claim);
@@ -75,7 +75,7 @@ class OneAtATimeTest {
   void releasesTheLockAfterAFailure() {
     bench.etcds.meanwhile = Optional.of(cluster(voter(1), voter(3)));
 
-    assertThrows(E2dException.class, () -> bench.order(Kind.REMOVE, "n3"));
+    assertThrows(E2dException.class, () -> bench.operation(Kind.REMOVE, "n3"));
 
     assertEquals(1, bench.lock.claims.size());
     assertEquals(Optional.empty(), bench.lock.claim);
@@ -85,7 +85,7 @@ class OneAtATimeTest {
   void renewsTheLockForEachAttempt() throws Exception {
     bench.etcds.meanwhile = bench.etcds.reading;
 
-    bench.order(Kind.REMOVE, "n3");
+    bench.operation(Kind.REMOVE, "n3");
 
     assertEquals(2, bench.lock.renewals);
   }
@@ -94,17 +94,17 @@ class OneAtATimeTest {
   void stopsAfterLosingTheLock() {
     bench.lock.slips = true;
 
-    E2dException e = assertThrows(E2dException.class, () -> bench.order(Kind.REMOVE, "n3"));
+    E2dException e = assertThrows(E2dException.class, () -> bench.operation(Kind.REMOVE, "n3"));
 
     assertEquals(ErrorCode.PRECONDITION_FAILED, e.code());
     assertEquals(List.of(), bench.etcds.removed);
   }
 
   @Test
-  void fullDatabaseDoesNotPreventOrders() throws Exception {
+  void fullDatabaseDoesNotPreventOperations() throws Exception {
     bench.lock.full = true;
 
-    bench.order(Kind.REMOVE, "n3");
+    bench.operation(Kind.REMOVE, "n3");
 
     assertEquals(List.of(3L), bench.etcds.removed);
   }

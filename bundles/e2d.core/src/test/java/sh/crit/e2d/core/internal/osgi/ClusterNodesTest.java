@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -28,7 +28,7 @@ class ClusterNodesTest {
   private static final String FINE =
       "{\"healthy\":true,\"later\":1,\"checks\":[{\"name\":\"x\",\"passed\":true,\"detail\":\"y\"}]}";
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final Map<String, Questions.Reply> replies = new HashMap<>();
 
   private final class Table implements QuestionsStub {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.notice.WarningCode;
 
 /** Which nodes belong to the cluster of node n1. */
 class KnownNodesTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   private void heard(String name, int node, Duration ago) {
     bench.heard(name, node, ago, true, DataDescriptor.absent());

@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.OperationView;
 
 /** Node n1 asks n2 and n3 to restart. Their replies come from a table. */
 class RollingRestartTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final Map<String, Questions.Reply> replies = new HashMap<>();
   private final List<String> restarted = new ArrayList<>();
   private final List<String> progress = new ArrayList<>();
@@ -50,7 +50,7 @@ class RollingRestartTest {
     }
   }
 
-  /** An appliance that accepts one order. */
+  /** An appliance that accepts one operation. */
   private NodeService appliance() {
     return (NodeService)
         Proxy.newProxyInstance(
@@ -58,9 +58,9 @@ class RollingRestartTest {
             new Class<?>[] {NodeService.class},
             (proxy, method, arguments) -> {
               assertEquals("order", method.getName());
-              assertEquals(Order.Kind.RESTART, ((Order) arguments[0]).kind());
+              assertEquals(Operation.Kind.RESTART, ((Operation) arguments[0]).kind());
               restarted.add("n1");
-              return new OrderView("restart", true, "", List.of("done here"));
+              return new OperationView("restart", true, "", List.of("done here"));
             });
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.stubs.QuestionsStub;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -29,7 +29,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
 class RestoreReadinessTest {
   @TempDir Path dir;
   private final Map<String, Questions.Responder> answers = new HashMap<>();
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   private final class Wire implements QuestionsStub {
     @Override
@@ -70,7 +70,7 @@ class RestoreReadinessTest {
   }
 
   @Test
-  void receivesItFromTheNodeWithTheOrder() throws E2dException {
+  void receivesItFromTheNodeWithTheOperation() throws E2dException {
     require(1);
 
     assertTrue(answers.isEmpty(), "closed");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.core.internal.stubs.BackupsStub;
 import sh.crit.e2d.core.internal.stubs.EtcdRestoreStub;
@@ -230,7 +230,7 @@ class StoreRestorerTest {
   /** Each node checks for itself, and the first that could not restore the backup is named. */
   @Test
   void asksTheOthersWhetherTheyCouldRestoreIt() throws Exception {
-    OrderBench bench = new OrderBench();
+    OperationBench bench = new OperationBench();
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
@@ -251,10 +251,10 @@ class StoreRestorerTest {
         refused.getMessage());
   }
 
-  /** Each node may keep its backups on its own disk, and the order may name an old one. */
+  /** Each node may keep its backups on its own disk, and the operation may name an old one. */
   @Test
   void reportsNewerBackupsThatOnlyOthersSee() {
-    OrderBench bench = new OrderBench();
+    OperationBench bench = new OperationBench();
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
@@ -347,13 +347,13 @@ class StoreRestorerTest {
 
   private final class Tool implements EtcdRestoreStub {
     @Override
-    public void restore(Order order) throws E2dException {
-      orders.add(order);
+    public void restore(Order operation) throws E2dException {
+      orders.add(operation);
       if (refusal.isPresent()) {
         throw refusal.get();
       }
       try {
-        Files.createDirectories(order.into().resolve("member"));
+        Files.createDirectories(operation.into().resolve("member"));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

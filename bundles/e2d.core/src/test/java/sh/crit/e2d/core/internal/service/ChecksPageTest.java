@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
@@ -19,7 +19,7 @@ class ChecksPageTest {
 
   @Test
   void manualNamesEveryCheck() throws IOException {
-    OrderBench bench = new OrderBench();
+    OperationBench bench = new OperationBench();
     bench.backupUrl = "file:///b";
     bench.certificates =
         List.of(

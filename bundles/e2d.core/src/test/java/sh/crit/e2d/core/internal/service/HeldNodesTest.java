@@ -16,7 +16,7 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.node.HealthChecksView;
@@ -27,7 +27,7 @@ class HeldNodesTest {
   private static final Duration NOW = Duration.ZERO;
   private static final Duration LONG_AGO = Duration.ofMinutes(5);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   @BeforeEach
   void cluster() {

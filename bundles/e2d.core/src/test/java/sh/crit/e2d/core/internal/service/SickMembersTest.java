@@ -19,7 +19,7 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.api.service.MemberView.Status;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.Ailment.Cause;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
@@ -29,7 +29,7 @@ import sh.crit.e2d.internal.node.HealingCause;
 
 /** What n1 says about three members whose nodes it does not hear. */
 class SickMembersTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ApplianceService service;
 
   SickMembersTest() {

@@ -37,7 +37,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
@@ -45,7 +45,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdLock;
 import sh.crit.e2d.internal.etcd.client.EtcdLock.Answer;
 import sh.crit.e2d.internal.etcd.client.EtcdLock.Hold;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.transport.EtcdUser;
 
@@ -92,7 +92,7 @@ class CompanionDefragTest {
             Optional::empty,
             () -> now,
             () -> Duration.ofMillis(now.toEpochMilli()).toNanos() + System.nanoTime(),
-            OrderWait.REAL),
+            OperationWait.REAL),
         MaintenanceWindow.ifSet(window));
   }
 
@@ -104,7 +104,7 @@ class CompanionDefragTest {
     return client.cluster().status(first.clientUrl, TIME);
   }
 
-  private PreparedOrder plan(ClusterReading reading) throws E2dException {
+  private PreparedOperation plan(ClusterReading reading) throws E2dException {
     return companion("").prepare(reading, true, line -> {});
   }
 
@@ -142,7 +142,7 @@ class CompanionDefragTest {
     compact();
     ClusterReading before = reading();
     String leader = before.member(before.leaderId()).orElseThrow().name();
-    PreparedOrder plan =
+    PreparedOperation plan =
         companion("")
             .prepare(
                 before,
@@ -277,7 +277,7 @@ class CompanionDefragTest {
     assertRefused("unreachable", () -> plan(reading()));
     learner.start("existing", first.initialMember() + "," + learner.initialMember()).awaitServing();
 
-    PreparedOrder plan = plan(reading());
+    PreparedOperation plan = plan(reading());
 
     assertTrue(plan.effects().toString().matches(".*only one voter.*learner is skipped.*"));
     assertEquals(1, plan.action().run().size());

@@ -27,7 +27,6 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.operation.Order;
 
 /**
  * The service for restores. The component is immediate, because a killed appliance may have left a
@@ -98,8 +97,8 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   }
 
   @Override
-  public void restore(Order order) throws E2dException {
-    leases.restore(order);
+  public void restore(Order operation) throws E2dException {
+    leases.restore(operation);
   }
 
   @Override

@@ -56,7 +56,7 @@ final class RestoreBench {
     return etcd;
   }
 
-  /** Returns an order for one member that is never started. */
+  /** Returns an operation for one member that is never started. */
   static Order order(Path database, boolean hashed, Path into) {
     return new Order(
         database,

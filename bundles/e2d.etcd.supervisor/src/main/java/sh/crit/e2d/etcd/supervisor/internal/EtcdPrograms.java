@@ -144,7 +144,7 @@ final class EtcdPrograms implements EtcdProgram {
     try {
       LaunchRecord record = LaunchRecord.of(with, binary);
       if (!selector.wanted().path().equals(binary.path())) {
-        // The previous program runs again: the configured one still waits for an order.
+        // The previous program runs again: the configured one still waits for an operation.
         String before = last().map(LaunchRecord::configured).orElse("");
         record = new LaunchRecord(before, binary, record.trust(), record.flags());
       }

@@ -13,7 +13,7 @@ import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
-/** Makes a recorded process of an order to start etcd. It serves one start at a time. */
+/** Makes a recorded process of an operation to start etcd. It serves one start at a time. */
 final class EtcdStarter {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdStarter.class);
 

@@ -19,10 +19,10 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Selects the etcd to start next: the configured one, or the one that an order has put in its
+ * Selects the etcd to start next: the configured one, or the one that an operation has put in its
  * place. But data that another minor version has written stays with the program that ran last,
- * until an order says otherwise. Without a configured one, the data or the cluster decides among
- * those that come with e2d.
+ * until an operation says otherwise. Without a configured one, the data or the cluster decides
+ * among those that come with e2d.
  *
  * <p>The order has a file of its own beside the {@link LaunchRecord}: it must survive when the
  * record is deleted together with the data, and older appliances look for it there.
@@ -185,7 +185,7 @@ public final class EtcdSelector {
     return next;
   }
 
-  /** Whether an order names this file, and the file has not changed since. */
+  /** Whether an operation names this file, and the file has not changed since. */
   private boolean isOrdered(EtcdBinary next) throws E2dException {
     return replacement()
         .filter(r -> r.binary().equals(next.path()))
@@ -194,7 +194,7 @@ public final class EtcdSelector {
   }
 
   /**
-   * Returns the program that an order has put in the place of the configured one, perhaps that
+   * Returns the program that an operation has put in the place of the configured one, perhaps that
    * program itself. The order ends when another file is configured, or the configured one changes.
    * An upgrade outlasts such a change while that file has an earlier minor version.
    */
@@ -230,8 +230,8 @@ public final class EtcdSelector {
   }
 
   /**
-   * Ends an order for a program that is now selected anyway. It would outlast the data otherwise,
-   * and this node would differ from the others after a restore.
+   * Ends an operation for a program that is now selected anyway. It would outlast the data
+   * otherwise, and this node would differ from the others after a restore.
    */
   public void endNeedlessOrder(EtcdBinary started) throws E2dException, IOException {
     if (!configured.isConfigured()

@@ -67,7 +67,7 @@ public final class KeptVersion {
     }
   }
 
-  /** Deletes the note, because an order may take the data back to an earlier version. */
+  /** Deletes the note, because an operation may take the data back to an earlier version. */
   static void forget(NodeFiles data) throws IOException {
     Files.deleteIfExists(file(data));
   }

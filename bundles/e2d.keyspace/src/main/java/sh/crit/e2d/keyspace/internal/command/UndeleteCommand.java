@@ -6,9 +6,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.Order.Kind;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.Operation.Kind;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -31,7 +31,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
       "--overwrite: also reverts changed keys, after saving their current values",
       "--at TIME: the point in time to restore from (just before the last deletion)",
       HistoryCommand.FILE,
-      Orders.CONFIRM
+      Operations.CONFIRM
     },
     timeout = Wait.UNLIMITED)
 public final class UndeleteCommand implements Command {
@@ -44,8 +44,8 @@ public final class UndeleteCommand implements Command {
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
-    Order.Undelete keys =
-        new Order.Undelete(
+    Operation.Undelete keys =
+        new Operation.Undelete(
             call.argument(),
             call.value("--prefix"),
             call.value("--namespace"),
@@ -54,6 +54,6 @@ public final class UndeleteCommand implements Command {
             call.value("--at"),
             call.has("--overwrite"),
             call.path(call.value("--file")).map(Path::toString).orElse(""));
-    return Orders.give(appliance, Kind.UNDELETE, keys.order().subject(), call);
+    return Operations.give(appliance, Kind.UNDELETE, keys.operation().subject(), call);
   }
 }

@@ -10,7 +10,7 @@ import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
 /**
- * An order with the state that it goes back to, and what it was found to write.
+ * An operation with the state that it goes back to, and what it was found to write.
  *
  * @param origin the lines that tell how the state was chosen
  */
@@ -18,21 +18,21 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
 
   /** Chooses and reads the state, which the plan then owns. */
   static KeptPlan of(
-      Undeletion order,
+      Undeletion operation,
       Past.Reading past,
       LiveKeys live,
       Path directory,
       List<MassDeletionView> events)
       throws E2dException {
-    String at = order.typed().at();
+    String at = operation.typed().at();
     if (at.startsWith(ReplacedValues.PREFIX)) {
-      try (KeyState file = new ReplacedState(directory, at, order::selects)) {
+      try (KeyState file = new ReplacedState(directory, at, operation::selects)) {
         KeyState state = past.copy(file, (place, key) -> true);
-        return survey(order, state, List.of("the values are those in " + state.source()), live);
+        return survey(operation, state, List.of("the values are those in " + state.source()), live);
       }
     }
-    StateChoice choice = new StateChoice(past, order);
-    Optional<Long> unfinished = new UnfinishedRun(directory, order).revision();
+    StateChoice choice = new StateChoice(past, operation);
+    Optional<Long> unfinished = new UnfinishedRun(directory, operation).revision();
     KeyState state;
     if (unfinished.isPresent()) {
       state = choice.resumed(unfinished.get());
@@ -40,17 +40,17 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
       state = at.isEmpty() ? choice.beforeDeletion(events, live) : choice.at(at);
     }
     // All keys of an API server may be gone, and then only the state shows its root.
-    Undeletion wider = StateChoice.closingOnFailure(state, () -> order.withRootsOf(state));
-    if (!wider.equals(order)) {
+    Undeletion wider = StateChoice.closingOnFailure(state, () -> operation.withRootsOf(state));
+    if (!wider.equals(operation)) {
       state.close();
       return of(wider, past, live, directory, events);
     }
     List<String> origin =
         new ArrayList<>(StateChoice.closingOnFailure(state, () -> choice.describe(state)));
-    Partners partners = new Partners(order, past, live);
+    Partners partners = new Partners(operation, past, live);
     KeyState whole = partners.addTo(state);
     origin.addAll(partners.lines());
-    return survey(order, whole, origin, live);
+    return survey(operation, whole, origin, live);
   }
 
   /**
@@ -59,22 +59,22 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
   static KeptPlan ofFile(Undeletion typed, Past.Reading file, Past.Reading cluster, LiveKeys live)
       throws E2dException {
     Undeletion inFile = Undeletion.of(typed.clusterId(), typed.typed(), file);
-    Undeletion order =
+    Undeletion operation =
         new Undeletion(
             typed.clusterId(),
             typed.typed(),
             inFile.selection(),
             typed.roots().and(inFile.roots()));
     boolean shared = ForeignState.sharesHistory(file, cluster);
-    String at = order.typed().at();
+    String at = operation.typed().at();
     KeyState state =
-        new StateChoice(file, order).at(at.isEmpty() ? Long.toString(file.latest()) : at);
+        new StateChoice(file, operation).at(at.isEmpty() ? Long.toString(file.latest()) : at);
     List<String> origin = new ArrayList<>();
     origin.add(
         "the state is that of revision "
             + state.revision()
             + " in "
-            + order.typed().file()
+            + operation.typed().file()
             + (at.isEmpty()
                 ? ", the file's last revision; --at REVISION selects an earlier one"
                 : ""));
@@ -82,20 +82,21 @@ record KeptPlan(Undeletion order, Survey survey, List<String> origin, long madeN
       origin.add(
           "nothing shows that this file is from this cluster; check that it is the right one");
     }
-    Partners partners = new Partners(order, file, live);
+    Partners partners = new Partners(operation, file, live);
     KeyState whole = partners.addTo(state);
     origin.addAll(partners.lines());
-    return survey(order, shared ? whole : new ForeignState(whole), origin, live);
+    return survey(operation, shared ? whole : new ForeignState(whole), origin, live);
   }
 
   private static KeptPlan survey(
-      Undeletion order, KeyState state, List<String> origin, LiveKeys live) throws E2dException {
+      Undeletion operation, KeyState state, List<String> origin, LiveKeys live)
+      throws E2dException {
     return StateChoice.closingOnFailure(
         state,
         () ->
             new KeptPlan(
-                order,
-                Survey.of(state, order.roots(), order.typed().overwrite(), live),
+                operation,
+                Survey.of(state, operation.roots(), operation.typed().overwrite(), live),
                 origin,
                 System.nanoTime()));
   }

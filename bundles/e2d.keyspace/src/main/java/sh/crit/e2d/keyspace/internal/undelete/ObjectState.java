@@ -19,7 +19,7 @@ record ObjectState(KeyState state, KubernetesRoots roots, Function<KeyState.Key,
     void take(KeyState.Key key, ApiObject object) throws E2dException;
   }
 
-  /** Objects that an order takes from its state. */
+  /** Objects that an operation takes from its state. */
   static ObjectState returning(KeyState state, KubernetesRoots roots) {
     return new ObjectState(state, roots, key -> Origin.RETURNING);
   }

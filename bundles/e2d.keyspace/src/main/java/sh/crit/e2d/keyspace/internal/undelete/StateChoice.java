@@ -13,13 +13,13 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
-/** Chooses and reads the state that an order goes back to. */
+/** Chooses and reads the state that an operation goes back to. */
 final class StateChoice {
   /** How many deletions are passed over because all of their keys had leases. */
   private static final int MAX_EXPIRIES = 3;
@@ -27,13 +27,13 @@ final class StateChoice {
   private static final int SAMPLE = 64;
 
   private final Past.Reading past;
-  private final Undeletion order;
+  private final Undeletion operation;
   private final List<String> notes = new ArrayList<>();
   private String reason = "";
 
-  StateChoice(Past.Reading past, Undeletion order) {
+  StateChoice(Past.Reading past, Undeletion operation) {
     this.past = past;
-    this.order = order;
+    this.operation = operation;
   }
 
   /** The state that an interrupted run of the same order has used. */
@@ -44,21 +44,21 @@ final class StateChoice {
 
   /** The state at a typed time, or before the deletion of its container that was under way then. */
   KeyState at(String typed) throws E2dException {
-    return unmarked(read(past.revision(typed)), order::isItsContainer);
+    return unmarked(read(past.revision(typed)), operation::isItsContainer);
   }
 
   /** The state before the last deletion began. */
   KeyState beforeDeletion(List<MassDeletionView> events, LiveKeys live) throws E2dException {
     reason = ", before the last deletion began";
     BackwardChanges changes =
-        new BackwardChanges(past, order.roots(), order::selects, past.latest());
-    Optional<LastDeletion> last = LastDeletion.find(past, changes, order.isOfOneResource());
-    if (last.filter(LastDeletion::isOfContainer).isEmpty() && order.typed().key().isEmpty()) {
+        new BackwardChanges(past, operation.roots(), operation::selects, past.latest());
+    Optional<LastDeletion> last = LastDeletion.find(past, changes, operation.isOfOneResource());
+    if (last.filter(LastDeletion::isOfContainer).isEmpty() && operation.typed().key().isEmpty()) {
       for (MassDeletionView event : events) {
         if (!event.command().isEmpty() && outweighs(event, last, live)) {
           last.filter(later -> later.before() >= event.lastRevision()).ifPresent(this::mention);
           reason = ", before the last mass deletion began";
-          return unmarked(read(event.revisionBefore()), order::isItsContainer);
+          return unmarked(read(event.revisionBefore()), operation::isItsContainer);
         }
       }
     }
@@ -100,8 +100,8 @@ final class StateChoice {
   private Optional<LastDeletion> find(long upTo) throws E2dException {
     return LastDeletion.find(
         past,
-        new BackwardChanges(past, order.roots(), order::selects, upTo),
-        order.isOfOneResource());
+        new BackwardChanges(past, operation.roots(), operation::selects, upTo),
+        operation.isOfOneResource());
   }
 
   /** A deletion that was compacted before it was stored is still undone by the backup before it. */
@@ -110,7 +110,7 @@ final class StateChoice {
       KeyState state = read(gap.get().upTo() - 1);
       if (closingOnFailure(state, () -> state.keys().next().isPresent())) {
         reason = ", the last one before unknown changes, because no deletion is known";
-        return unmarked(state, order::isItsContainer);
+        return unmarked(state, operation::isItsContainer);
       }
       state.close();
     }
@@ -126,16 +126,16 @@ final class StateChoice {
       throws E2dException {
     KeySelection scope = scope(event);
     if (last.isEmpty() || last.get().before() < event.lastRevision()) {
-      return scope.equals(order.selection())
+      return scope.equals(operation.selection())
           && last.filter(found -> found.before() <= event.revisionBefore()).isEmpty();
     }
-    if (last.get().keys() >= event.keys() || !order.covers(scope)) {
+    if (last.get().keys() >= event.keys() || !operation.covers(scope)) {
       return false;
     }
     List<Bytes> sample = new ArrayList<>();
     long after = Math.max(event.revisionBefore(), event.lastRevision() - SAMPLE);
     past.changes(
-        key -> scope.matches(key) && order.selects(key),
+        key -> scope.matches(key) && operation.selects(key),
         after,
         event.lastRevision(),
         (revision, change) -> {
@@ -172,9 +172,9 @@ final class StateChoice {
     return unmarked(
         state,
         key ->
-            order.isItsContainer(key)
+            operation.isItsContainer(key)
                 || (deletion.includes(key)
-                    && (!deletion.isOfContainer() || order.role(key).isContainer())));
+                    && (!deletion.isOfContainer() || operation.role(key).isContainer())));
   }
 
   private static boolean isExpiry(LastDeletion deletion, KeyState state) throws E2dException {
@@ -214,7 +214,7 @@ final class StateChoice {
       }
     }
     BackwardChanges changes =
-        new BackwardChanges(past, order.roots(), marked::contains, state.revision());
+        new BackwardChanges(past, operation.roots(), marked::contains, state.revision());
     BackwardChanges.Horizon open = any -> !marked.isEmpty();
     for (var step = changes.next(open); step.isPresent(); step = changes.next(open)) {
       if (step.get().kind() != BackwardChanges.Kind.MARKED) {
@@ -227,11 +227,11 @@ final class StateChoice {
   }
 
   private KeyState read(long revision) throws E2dException {
-    return past.stateAtOrBefore(order::selects, revision);
+    return past.stateAtOrBefore(operation::selects, revision);
   }
 
   private E2dException noDeletion() throws E2dException {
-    Order.Undelete typed = order.typed();
+    Operation.Undelete typed = operation.typed();
     String hint = "; keys with leases do not count";
     if (!typed.resource().isEmpty()) {
       hint = "; use the plural name of a resource, and add the group for a custom resource";
@@ -249,14 +249,14 @@ final class StateChoice {
         Undeletion.OPERATION,
         "",
         "no deletion is known for "
-            + KeyNames.quote(order.selection().arguments())
+            + KeyNames.quote(operation.selection().arguments())
             + " from revision "
             + oldest
             + since
             + " to "
             + past.latest()
             + hint
-            + order.selection().hintIfEmpty().map(more -> "; " + more).orElse("")
+            + operation.selection().hintIfEmpty().map(more -> "; " + more).orElse("")
             + (oldest > 1
                 ? ". An earlier deletion is outside the history, and needs an older backup"
                 : "")

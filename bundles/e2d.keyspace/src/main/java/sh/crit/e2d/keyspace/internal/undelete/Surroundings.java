@@ -9,7 +9,7 @@ import sh.crit.e2d.keyspace.internal.keys.KubernetesKey;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
-/** The objects that exist now and that those of an order may affect, or depend on. */
+/** The objects that exist now and that those of an operation may affect, or depend on. */
 final class Surroundings {
   private final KubernetesRoots roots;
   private final Set<String> touchedRoots = new HashSet<>();

@@ -16,14 +16,14 @@ import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.internal.keyspace.MassDeletions;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.keyspace.internal.KeyspaceConfig;
 import sh.crit.e2d.keyspace.internal.past.Past;
 import sh.crit.e2d.keyspace.internal.past.PastFiles;
 
-/** Offers the order {@code undelete} to core. */
+/** Offers the operation {@code undelete} to core. */
 @Component(
     configurationPid = "sh.crit.e2d.keyspace",
     configurationPolicy = ConfigurationPolicy.REQUIRE,
@@ -50,10 +50,10 @@ public final class UndeleteComponent implements Undeletions {
   }
 
   @Override
-  public PreparedOrder prepare(
-      Order.Undelete order, boolean confirming, Target target, Consumer<String> progress)
+  public PreparedOperation prepare(
+      Operation.Undelete operation, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException {
-    return undeleter.prepare(order, confirming, target, progress);
+    return undeleter.prepare(operation, confirming, target, progress);
   }
 
   @Deactivate

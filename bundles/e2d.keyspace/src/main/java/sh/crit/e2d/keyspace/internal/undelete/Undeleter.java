@@ -20,8 +20,8 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
@@ -31,9 +31,9 @@ import sh.crit.e2d.keyspace.internal.past.PastFiles;
  * Makes the plans of undeletions, keeps them until they are confirmed, and carries them out.
  *
  * <p>It knows the owner references and finalizers of operators, but not what they make of a former
- * spec. An entry of a queue returns as it was. An order with --overwrite on a terminating namespace
- * does not stop a pass of the namespace controller that has begun, and controllers may replace some
- * of the objects before a second run.
+ * spec. An entry of a queue returns as it was. An operation with --overwrite on a terminating
+ * namespace does not stop a pass of the namespace controller that has begun, and controllers may
+ * replace some of the objects before a second run.
  */
 final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_PLANS = 3;
@@ -55,7 +55,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
       new ScheduledThreadPoolExecutor(1, DaemonThreads.named("e2d-undelete"));
 
   /** What a plan is kept under. */
-  private record Request(long clusterId, Order.Undelete typed) {}
+  private record Request(long clusterId, Operation.Undelete typed) {}
 
   Undeleter(
       Past past,
@@ -71,8 +71,8 @@ final class Undeleter implements Undeletions, AutoCloseable {
   }
 
   @Override
-  public PreparedOrder prepare(
-      Order.Undelete typed, boolean confirming, Target target, Consumer<String> progress)
+  public PreparedOperation prepare(
+      Operation.Undelete typed, boolean confirming, Target target, Consumer<String> progress)
       throws E2dException {
     Request request = new Request(target.clusterId(), typed);
     return alone(() -> {
@@ -87,17 +87,18 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private KeptPlan plan(Request request, LiveKeys live, Target target, Consumer<String> progress)
       throws E2dException {
     try (Past.Reading reading = upTo(target.revision(), progress)) {
-      Undeletion order = Undeletion.of(request.clusterId(), request.typed(), reading);
-      if (order.typed().file().isEmpty()) {
-        return KeptPlan.of(order, reading, live, directory, events.get());
+      Undeletion operation = Undeletion.of(request.clusterId(), request.typed(), reading);
+      if (operation.typed().file().isEmpty()) {
+        return KeptPlan.of(operation, reading, live, directory, events.get());
       }
-      try (Past.Reading file = open(order.typed(), progress)) {
-        return KeptPlan.ofFile(order, file, reading, live);
+      try (Past.Reading file = open(operation.typed(), progress)) {
+        return KeptPlan.ofFile(operation, file, reading, live);
       }
     }
   }
 
-  private Past.Reading open(Order.Undelete typed, Consumer<String> progress) throws E2dException {
+  private Past.Reading open(Operation.Undelete typed, Consumer<String> progress)
+      throws E2dException {
     PastFiles.requireRevision(typed.at());
     return files
         .get()
@@ -107,7 +108,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
   }
 
   /** Judges a plan by the cluster as it is now, however old the plan is. */
-  private PreparedOrder review(
+  private PreparedOperation review(
       KeptPlan plan, LiveKeys live, Target target, Consumer<String> progress) throws E2dException {
     Survey survey = plan.survey();
     requireRoom(plan, target);
@@ -121,7 +122,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
     if (review.lines().isEmpty()) {
       last = List.of("no other key is changed or deleted");
     }
-    return PreparedOrder.of(
+    return PreparedOperation.of(
         target.clusterId() + " " + survey.basis() + " " + review.basis(),
         Stream.of(survey.effects(), plan.origin(), lacking, review.lines(), survey.limits(), last)
             .flatMap(List::stream)
@@ -169,17 +170,17 @@ final class Undeleter implements Undeletions, AutoCloseable {
 
   private List<String> run(KeptPlan plan, Review review, Target target, Consumer<String> progress)
       throws E2dException {
-    Undeletion order = plan.order();
+    Undeletion operation = plan.order();
     LiveKeys live = new LiveKeys(etcd, target.endpoints());
-    UnfinishedRun unfinished = new UnfinishedRun(directory, order);
-    try (KeyState state = take(new Request(order.clusterId(), order.typed()), plan);
+    UnfinishedRun unfinished = new UnfinishedRun(directory, operation);
+    try (KeyState state = take(new Request(operation.clusterId(), operation.typed()), plan);
         ReplacedValues replaced = new ReplacedValues(directory, target.revision())) {
       plan.survey().leaveOut(review.leftOut());
       unfinished.begin(state.revision());
       KeyWriter writer = new KeyWriter(plan.survey(), review.guard(), live, replaced, progress);
       try {
         List<String> lines = new ArrayList<>(writer.run());
-        wayBack(order, replaced).ifPresent(lines::add);
+        wayBack(operation, replaced).ifPresent(lines::add);
         unfinished.end();
         return lines;
       } catch (E2dException e) {
@@ -193,14 +194,14 @@ final class Undeleter implements Undeletions, AutoCloseable {
                 + " as of revision "
                 + state.revision()
                 + ". Repeat the command for the rest"
-                + wayBack(order, replaced).map(line -> "; " + line).orElse(""),
+                + wayBack(operation, replaced).map(line -> "; " + line).orElse(""),
             e);
       }
     }
   }
 
-  private static Optional<String> wayBack(Undeletion order, ReplacedValues replaced) {
-    String command = "e2d undelete " + order.selection().arguments() + " --overwrite --at ";
+  private static Optional<String> wayBack(Undeletion operation, ReplacedValues replaced) {
+    String command = "e2d undelete " + operation.selection().arguments() + " --overwrite --at ";
     return replaced
         .file()
         .map(file ->

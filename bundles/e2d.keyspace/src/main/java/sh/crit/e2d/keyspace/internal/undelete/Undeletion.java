@@ -7,7 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
 import sh.crit.e2d.keyspace.internal.keys.KubernetesRoots;
@@ -15,12 +15,14 @@ import sh.crit.e2d.keyspace.internal.keys.RootFinder;
 import sh.crit.e2d.keyspace.internal.past.KeyState;
 import sh.crit.e2d.keyspace.internal.past.Past;
 
-/** An order for one cluster, with the keys that it is about and the roots of Kubernetes there. */
+/**
+ * An operation for one cluster, with the keys that it is about and the roots of Kubernetes there.
+ */
 record Undeletion(
-    long clusterId, Order.Undelete typed, KeySelection selection, KubernetesRoots roots) {
+    long clusterId, Operation.Undelete typed, KeySelection selection, KubernetesRoots roots) {
   static final String OPERATION = "order.undelete";
 
-  static Undeletion of(long clusterId, Order.Undelete typed, Past.Reading past)
+  static Undeletion of(long clusterId, Operation.Undelete typed, Past.Reading past)
       throws E2dException {
     // A wrong command line is refused before the database is read.
     select(typed, KubernetesRoots.DEFAULT);
@@ -40,7 +42,7 @@ record Undeletion(
     return new Undeletion(clusterId, typed, selection, roots);
   }
 
-  private static KeySelection select(Order.Undelete typed, KubernetesRoots roots)
+  private static KeySelection select(Operation.Undelete typed, KubernetesRoots roots)
       throws E2dException {
     return KeySelection.parse(
         typed.key(),
@@ -80,7 +82,7 @@ record Undeletion(
     return selection.matches(key) && role(key) != KeyRole.BOOKKEEPING;
   }
 
-  /** Whether a selected key is the namespace or the definition that the order names. */
+  /** Whether a selected key is the namespace or the definition that the operation names. */
   boolean isItsContainer(Bytes key) {
     KeyRole role = role(key);
     return (role == KeyRole.NAMESPACE && !typed.namespace().isEmpty())

@@ -20,14 +20,14 @@ final class UnfinishedRun {
 
   private final Path file;
 
-  UnfinishedRun(Path directory, Undeletion order) {
+  UnfinishedRun(Path directory, Undeletion operation) {
     String identity =
-        order.clusterId()
+        operation.clusterId()
             + " "
-            + order.selection().arguments()
+            + operation.selection().arguments()
             + " "
-            + order.typed().at()
-            + order.typed().file();
+            + operation.typed().at()
+            + operation.typed().file();
     file =
         directory.resolve(
             "unfinished-" + Sha256.of(identity.getBytes(StandardCharsets.UTF_8)).substring(0, 16));

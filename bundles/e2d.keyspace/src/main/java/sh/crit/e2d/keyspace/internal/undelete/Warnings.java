@@ -62,7 +62,7 @@ final class Warnings {
     return lines;
   }
 
-  /** The refusal of an order that has nothing else to write. */
+  /** The refusal of an operation that has nothing else to write. */
   Optional<E2dException> refusal() {
     List<String> lines = new ArrayList<>();
     leftOut.forEach((doom, keys) -> tell(lines, "cannot restore ", keys, doom));

@@ -18,8 +18,8 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.keyspace.internal.past.MemberPast;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -103,7 +103,7 @@ final class KubernetesBench implements AutoCloseable {
     List.of(names).forEach(name -> etcd.delete(root + name));
   }
 
-  /** Makes the present the state that "@" stands for in an order. */
+  /** Makes the present the state that "@" stands for in an operation. */
   void mark() {
     state = revision();
   }
@@ -118,10 +118,10 @@ final class KubernetesBench implements AutoCloseable {
   }
 
   /** In the flags, "~" stands for the root. */
-  PreparedOrder prepare(String flags, boolean confirming) throws E2dException {
+  PreparedOperation prepare(String flags, boolean confirming) throws E2dException {
     String subject = flags.replace("~", root).replace("@", "--at=" + state);
     return undeleter.prepare(
-        (Order.Undelete) Order.of(Order.Kind.UNDELETE, subject, "").intent(),
+        (Operation.Undelete) Operation.of(Operation.Kind.UNDELETE, subject, "").intent(),
         confirming,
         new Undeletions.Target(1, revision(), List.of(etcd.clientUrl), Long.MAX_VALUE),
         line -> progress.accept(line));

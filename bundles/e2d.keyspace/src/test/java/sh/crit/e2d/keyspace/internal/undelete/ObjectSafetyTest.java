@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 
-/** No order makes a controller delete what exists, and the plan names other harm. */
+/** No operation makes a controller delete what exists, and the plan names other harm. */
 @Tag("long")
 class ObjectSafetyTest {
   private static final String SETTINGS = "configmaps/n/settings";

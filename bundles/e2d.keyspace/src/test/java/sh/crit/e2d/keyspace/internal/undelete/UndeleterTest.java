@@ -29,9 +29,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdKeys;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
-import sh.crit.e2d.internal.operation.Order;
-import sh.crit.e2d.internal.operation.Order.Undelete;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.Operation.Undelete;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.operation.Undeletions;
 import sh.crit.e2d.keyspace.internal.keys.KeySelection;
 import sh.crit.e2d.keyspace.internal.keys.KeyText;
@@ -131,10 +131,10 @@ class UndeleterTest {
         .replace('\'', '"');
   }
 
-  private PreparedOrder prepare(String flags, boolean confirming) throws E2dException {
-    Undelete order = (Undelete) Order.of(Order.Kind.UNDELETE, flags, "").intent();
+  private PreparedOperation prepare(String flags, boolean confirming) throws E2dException {
+    Undelete operation = (Undelete) Operation.of(Operation.Kind.UNDELETE, flags, "").intent();
     return undeleter.prepare(
-        order, confirming, new Undeletions.Target(1, revision(), urls, room), progress);
+        operation, confirming, new Undeletions.Target(1, revision(), urls, room), progress);
   }
 
   private String plan(String flags) throws E2dException {
@@ -184,10 +184,10 @@ class UndeleterTest {
       bench.compact();
       Undeletions.Target target =
           new Undeletions.Target(2, before, List.of(bench.etcd.clientUrl), room);
-      Undelete order = new Undelete("", "/k/", "", "", false, "" + before, false, "");
+      Undelete operation = new Undelete("", "/k/", "", "", false, "" + before, false, "");
       assertSays(
           "restores 1 key: «/k/namespaces/n»",
-          there.prepare(order, false, target, progress).effects().toString());
+          there.prepare(operation, false, target, progress).effects().toString());
     }
   }
 
@@ -485,11 +485,11 @@ class UndeleterTest {
   @Test
   void aNodeThatLacksTheLatestChangesDoesNotChooseAnOlderDeletion() {
     write("stale=1", "stale");
-    Undelete order = new Undelete("stale", "", "", "", false, "", false, "");
+    Undelete operation = new Undelete("stale", "", "", "", false, "", false, "");
     Undeletions.Target ahead = new Undeletions.Target(1, revision() + 100, urls, room);
     assertSays(
         "behind the cluster",
-        assertThrows(E2dException.class, () -> undeleter.prepare(order, false, ahead, progress))
+        assertThrows(E2dException.class, () -> undeleter.prepare(operation, false, ahead, progress))
             .getMessage());
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 
-/** No order makes Kubernetes erase a volume. */
+/** No operation makes Kubernetes erase a volume. */
 @Tag("long")
 class VolumeSafetyTest {
   private static final String CLAIM = "persistentvolumeclaims/n/c";

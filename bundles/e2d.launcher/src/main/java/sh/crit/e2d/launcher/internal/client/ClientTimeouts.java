@@ -14,7 +14,7 @@ public record ClientTimeouts(Duration taken, Duration answered) {
   public static final ClientTimeouts USUAL =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
-  /** For an order, which may take the appliance up to two minutes, or for a slow store. */
+  /** For an operation, which may take the appliance up to two minutes, or for a slow store. */
   public static final ClientTimeouts ORDER =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofMinutes(3));
 

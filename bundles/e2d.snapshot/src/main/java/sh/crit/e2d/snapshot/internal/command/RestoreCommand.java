@@ -18,8 +18,8 @@ import sh.crit.e2d.common.text.TypedTime;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.Order.Kind;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.Operation.Kind;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.command.Call;
@@ -39,8 +39,8 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     flags = {
       "--to DIR: restores into this new data directory instead; BACKUP defaults to the latest",
       "--at TIME: the target of a point-in-time recovery (PITR)",
-      Orders.CONFIRM,
-      Orders.WITHOUT_BACKUP
+      Operations.CONFIRM,
+      Operations.WITHOUT_BACKUP
     },
     timeout = Wait.UNLIMITED,
     unavailable = SnapshotCommand.NONE)
@@ -81,7 +81,7 @@ public final class RestoreCommand implements Command {
     }
     Map<String, String> flags = new LinkedHashMap<>(call.flags());
     flags.remove("--at");
-    return Orders.give(
+    return Operations.give(
         appliance,
         Kind.RESTORE,
         id,

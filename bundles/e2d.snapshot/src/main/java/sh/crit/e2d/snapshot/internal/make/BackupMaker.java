@@ -201,7 +201,7 @@ public final class BackupMaker {
         && !majority.isUnconfirmable(last.backup(), task.source().memberId());
   }
 
-  /** Only an order or a recovery puts older data in place of what is stored. */
+  /** Only an operation or a recovery puts older data in place of what is stored. */
   private Timeline timeline(Listing before, Task task, Origin now, boolean rolledBack)
       throws E2dException {
     if (now.clusterId() != task.source().clusterId()) {

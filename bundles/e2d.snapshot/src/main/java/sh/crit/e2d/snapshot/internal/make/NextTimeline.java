@@ -17,7 +17,7 @@ final class NextTimeline {
   /**
    * Returns a timeline that restores use.
    *
-   * @param ordered whether the cluster has the store by an order, and not by a restore
+   * @param ordered whether the cluster has the store by an operation, and not by a restore
    */
   static Timeline begin(Listing listing, Origin now, boolean ordered, StoreOwner.Marker marker)
       throws E2dException {

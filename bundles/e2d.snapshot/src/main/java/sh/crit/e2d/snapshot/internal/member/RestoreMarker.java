@@ -25,8 +25,8 @@ import sh.crit.e2d.snapshot.internal.catalog.PointId;
  * The marker of a restored cluster.
  *
  * @param backup the ID of the restored backup or state
- * @param instead the cluster that was replaced by the operator's order, in hexadecimal digits; may
- *     be null
+ * @param instead the cluster that was replaced by the operator's operation, in hexadecimal digits;
+ *     may be null
  * @param time when the restore was decided, ISO 8601 in UTC; null in a marker of a build before
  *     1.0.0
  * @param cluster the cluster of the backup, in hexadecimal digits; null if it is not known

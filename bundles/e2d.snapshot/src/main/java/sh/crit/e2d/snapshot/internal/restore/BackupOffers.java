@@ -287,7 +287,7 @@ public final class BackupOffers implements Backups {
         point.id(),
         catalog.url(),
         Views.of(catalog.store(), base).whose());
-    // If the operator was not asked here, either the users are current or an order's plan told.
+    // If the operator was not asked here, either the users are current or an operation's plan told.
     Doubts doubts =
         chooser.choice().isPresent()
             ? Doubts.about(point, catalog, listing, Optional.empty())

@@ -30,7 +30,7 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
  *
  * <p>A damaged backup is not offered again until this process restarts. One with another key is,
  * and so is one that the store does not serve, because that can be mended: restoring an older
- * backup instead would lose data without an order. For the same reason nothing is offered after
+ * backup instead would lose data without an operation. For the same reason nothing is offered after
  * changes could not be applied, or if there are {@link Doubts} about the newest state, until the
  * operator chooses one. Safe for several threads.
  */
@@ -119,7 +119,7 @@ final class StateChooser {
     }
     PointId less = stuck.get().chosen().orElseThrow(stuck.get()::why);
     Point works = usable(points.at(catalog, listing, furthest.chain().base(), less));
-    // The plan of the operator's order has named the doubts.
+    // The plan of the operator's operation has named the doubts.
     return followed ? decided(catalog, listing, works) : works;
   }
 

@@ -137,7 +137,7 @@ public final class BackupStatus {
     changesRevision = revision;
   }
 
-  /** Changes that only an order restores do not count. */
+  /** Changes that only an operation restores do not count. */
   public synchronized long changesRevision() {
     return suspectChanges ? 0 : changesRevision;
   }

@@ -150,7 +150,7 @@ class OffersTest {
     assertEquals(database.length, Files.size(to()));
   }
 
-  /** Only the history counts; an order adds such an object to it. */
+  /** Only the history counts; an operation adds such an object to it. */
   @Test
   void anObjectOfAnotherProgramIsOfferedOnlyWhereThereIsNoHistory() throws Exception {
     Bench bench = new Bench(dir);

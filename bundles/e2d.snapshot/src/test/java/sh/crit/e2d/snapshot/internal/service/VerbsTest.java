@@ -97,7 +97,7 @@ class VerbsTest {
     assertEquals(3 + 2 * 3, bench.files().size());
   }
 
-  /** An order to return to a backup begins with a backup of the current state. */
+  /** An operation to return to a backup begins with a backup of the current state. */
   @Test
   void aBackupBeforeAnOrderDeletesNoOther() throws Exception {
     Bench bench = new Bench(dir);

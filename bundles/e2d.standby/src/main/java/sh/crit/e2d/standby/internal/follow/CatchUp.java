@@ -7,7 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
@@ -166,7 +166,7 @@ public final class CatchUp {
       throw StandbyParts.refused(StandbyDuties.JUMPED);
     }
     requireQuicker(offer, pace, begun);
-    PreparedOrder restore =
+    PreparedOperation restore =
         node.restore(
             offer.id(),
             () -> {

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
@@ -44,7 +44,8 @@ public record NewUsers(StandbyParts parts, ClusterRole role) {
     if (objection.isPresent()) {
       throw StandbyParts.refused(objection.get());
     }
-    PreparedOrder restore = parts.node().restore(offer.id(), () -> parts.restores().reserve(state));
+    PreparedOperation restore =
+        parts.node().restore(offer.id(), () -> parts.restores().reserve(state));
     LOG.warn("this standby is reinitializing from {}, to get the primary's users", role.source());
     restore.action().run();
   }

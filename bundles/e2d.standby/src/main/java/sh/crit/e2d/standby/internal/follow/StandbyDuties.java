@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
@@ -370,7 +370,7 @@ public final class StandbyDuties {
         }
         return;
       }
-      PreparedOrder restore = node.restore(offer.id(), () -> parts.restores().reserve(state));
+      PreparedOperation restore = node.restore(offer.id(), () -> parts.restores().reserve(state));
       restoredNanos = node.nanos();
       triedBackup = withoutChanges;
       triedRevision = offer.revision();

@@ -142,8 +142,8 @@ public final class PrimaryDuties {
   }
 
   /**
-   * If an order to take over again was interrupted, only the record tells the former successor to
-   * stop. So it is written again when the store has lost it.
+   * If an operation to take over again was interrupted, only the record tells the former successor
+   * to stop. So it is written again when the store has lost it.
    */
   private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
     StandbyStore.Read read = parts.store().read(node.ownStore());

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** The node, for all that has to do with standbys. Any thread. */
 public interface StandbyNode {
@@ -41,7 +41,7 @@ public interface StandbyNode {
    *
    * @param last runs when the backup is verified, right before the other nodes are asked to stop
    */
-  PreparedOrder restore(String backup, PreparedOrder.Action last) throws E2dException;
+  PreparedOperation restore(String backup, PreparedOperation.Action last) throws E2dException;
 
   /** The names of the nodes that are paused or leave, and so restart no etcd. */
   List<String> inactive();

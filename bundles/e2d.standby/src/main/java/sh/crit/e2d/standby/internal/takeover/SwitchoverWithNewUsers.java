@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.standby.internal.follow.NewUsers;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
@@ -21,7 +21,7 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * @param former the role for which the plan was made
  */
 record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole former)
-    implements PreparedOrder.Action {
+    implements PreparedOperation.Action {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchoverWithNewUsers.class);
   private static final Duration RESTORE = Duration.ofMinutes(30);
   private static final long LOOK_MILLIS = 2000;
@@ -31,7 +31,7 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole fo
     beginRestore();
     State state = awaitNewCluster();
     TakeoverPlan plan =
-        new TakeoverOrder(parts, lag, state, ClusterRole.of(state).orElseThrow(), false).plan();
+        new TakeoverOperation(parts, lag, state, ClusterRole.of(state).orElseThrow(), false).plan();
     if (!plan.isPlanned()) {
       throw stillStandby("the primary no longer answers");
     }

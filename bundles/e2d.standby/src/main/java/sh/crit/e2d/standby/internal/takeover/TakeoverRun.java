@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.standby.internal.follow.ChangeApplier;
 import sh.crit.e2d.standby.internal.follow.StandbyLag;
 import sh.crit.e2d.standby.internal.state.ClusterRole;
@@ -23,10 +23,10 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /** Carries out a takeover that the operator has confirmed. */
-final class TakeoverRun implements PreparedOrder.Action {
+final class TakeoverRun implements PreparedOperation.Action {
   private static final Logger LOG = LoggerFactory.getLogger(TakeoverRun.class);
 
-  /** After this time the order returns; the nodes go on. */
+  /** After this time the operation returns; the nodes go on. */
   private static final Duration OUTCOME = Duration.ofMinutes(2);
 
   /** For so long a step that fails is tried again. */
@@ -62,7 +62,7 @@ final class TakeoverRun implements PreparedOrder.Action {
    * Writes the role with what the plan accepts. Only a write shows what the other members refuse.
    */
   private void proveWritable() throws E2dException {
-    TakeoverOrder.requireWritable(node);
+    TakeoverOperation.requireWritable(node);
     State now = parts.state();
     Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
     try {
@@ -100,7 +100,7 @@ final class TakeoverRun implements PreparedOrder.Action {
   }
 
   private void requireFree(Succession found) throws E2dException {
-    TakeoverOrder.requireFree(found, plan.state(), plan.force());
+    TakeoverOperation.requireFree(found, plan.state(), plan.force());
   }
 
   /** The nodes do the rest by themselves, also if this one fails. */
@@ -198,7 +198,7 @@ final class TakeoverRun implements PreparedOrder.Action {
   private void leave(String why) throws E2dException {
     String what = "not all changes in " + role.source() + " can be applied: " + why;
     if (!plan.force()) {
-      throw StandbyParts.refused(what + "; " + TakeoverOrder.FORCE + " proceeds without them");
+      throw StandbyParts.refused(what + "; " + TakeoverOperation.FORCE + " proceeds without them");
     }
     LOG.warn("{}", KeyNames.hide(what));
   }

@@ -11,11 +11,11 @@ import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.operation.PastOrderView;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 import sh.crit.e2d.web.internal.history.TimelineStore;
 
-/** Turns changes of the cluster, decisions and orders into events. Used by one thread. */
+/** Turns changes of the cluster, decisions and operations into events. Used by one thread. */
 final class EventRecorder {
   /** More than a node decides between two looks. */
   private static final int DECISIONS = 50;
@@ -85,8 +85,8 @@ final class EventRecorder {
   }
 
   private List<ExplanationView> recordActions(NodeService appliance, String node) {
-    List<PastOrderView> orders = appliance.pastOrders();
-    Object latest = List.of(appliance.explain(1), orders);
+    List<PastOperationView> operations = appliance.pastOperations();
+    Object latest = List.of(appliance.explain(1), operations);
     if (latest.equals(newest)) {
       return List.of();
     }
@@ -100,7 +100,7 @@ final class EventRecorder {
     List<TimelineEvent> all =
         Stream.concat(
                 decisions.stream().map(decision -> event(decision, node)),
-                orders.stream().map(order -> event(order, node)))
+                operations.stream().map(operation -> event(operation, node)))
             .sorted(Comparator.comparingLong(TimelineEvent::time))
             .toList();
     all.stream().filter(event -> !known.contains(event)).forEach(shared.andThen(timeline::add));
@@ -124,9 +124,14 @@ final class EventRecorder {
         decision.outcome());
   }
 
-  private static TimelineEvent event(PastOrderView order, String node) {
+  private static TimelineEvent event(PastOperationView operation, String node) {
     return new TimelineEvent(
-        millis(order.time()), node, TimelineEvent.ORDER, order.order(), "", order.outcome());
+        millis(operation.time()),
+        node,
+        TimelineEvent.ORDER,
+        operation.order(),
+        "",
+        operation.outcome());
   }
 
   private static long millis(String time) {

@@ -89,7 +89,7 @@ final class Ordered {
     }
   }
 
-  /** Repeats an order until it is carried out. */
+  /** Repeats an operation until it is carried out. */
   static void insist(ChaosNode node, String... words) {
     Waits.until(
         node.name() + " to carry out " + String.join(" ", words),

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.core.internal.osgi.Nodes;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.operation.OrderView;
+import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.shell.internal.FakeNodes;
@@ -41,14 +41,14 @@ class RestartCommandTest {
 
     assertEquals(0, answer.exitCode());
     assertEquals(
-        new OrderView("restart 'be ta'", true, "", List.of("the etcd of be ta was restarted")),
+        new OperationView("restart 'be ta'", true, "", List.of("the etcd of be ta was restarted")),
         answer.value());
-    assertEquals(List.of(), appliance.orders);
+    assertEquals(List.of(), appliance.operations);
   }
 
   @Test
   void restartsAllInTurnAndReportsProgress() throws CommandFailure {
-    OrderView answer = (OrderView) ask("restart", "--all").value();
+    OperationView answer = (OperationView) ask("restart", "--all").value();
 
     assertEquals("restart --all", answer.order());
     assertEquals(2, answer.effects().size());

@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.operation.OrderView;
-import sh.crit.e2d.internal.operation.Orders;
+import sh.crit.e2d.internal.operation.OperationView;
+import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
 import sh.crit.e2d.plugins.internal.osgi.PluginsCommand;
@@ -215,27 +215,28 @@ class TextTest {
           - 2 voters are left, and 2 make a quorum
         to confirm: e2d remove beta --confirm 001e05\
         """;
-    OrderView planned = SampleViews.planned("remove beta");
-    assertEquals(plan, Orders.text(planned, TextLayout.PLAIN));
+    OperationView planned = SampleViews.planned("remove beta");
+    assertEquals(plan, Operations.text(planned, TextLayout.PLAIN));
     assertEquals(
         plan.replace("e2d remove", "e2d -c '/my nodes/1.yaml' remove"),
-        Orders.text(planned, TextLayout.PLAIN.withConfig("/my nodes/1.yaml")));
+        Operations.text(planned, TextLayout.PLAIN.withConfig("/my nodes/1.yaml")));
     assertEquals(
         "done: remove beta\n  - beta is no member any more",
-        Orders.text(SampleViews.done("remove beta"), TextLayout.PLAIN));
+        Operations.text(SampleViews.done("remove beta"), TextLayout.PLAIN));
   }
 
   @Test
   void neverWrapsTextToBeCopied() {
-    String narrow = Orders.text(SampleViews.planned("remove beta"), new TextLayout(20, false));
+    String narrow = Operations.text(SampleViews.planned("remove beta"), new TextLayout(20, false));
     assertTrue(narrow.endsWith("\nto confirm: e2d remove beta --confirm 001e05"), narrow);
     assertTrue(narrow.contains("  - beta is no\n    member any more\n"), narrow);
   }
 
   @Test
   void effectsCannotControlTheTerminal() {
-    OrderView evil = new OrderView("remove a\u001b[2J", false, "1\n2", List.of("\u001b[2J\nx"));
-    String text = Orders.text(evil, TextLayout.PLAIN);
+    OperationView evil =
+        new OperationView("remove a\u001b[2J", false, "1\n2", List.of("\u001b[2J\nx"));
+    String text = Operations.text(evil, TextLayout.PLAIN);
     assertFalse(text.contains("\u001b"), text);
     assertEquals(3, text.lines().count(), text);
   }

@@ -12,7 +12,7 @@ public final class ObservationNotes {
   public static NodeState of(NodeState state, Observation seen) {
     boolean held =
         seen.etcd().data().value().filter(d -> d.isIntact() && d.index() > 0).isPresent();
-    // A removal, or an order to bootstrap an empty cluster, concerns only a node without data.
+    // A removal, or an operation to bootstrap an empty cluster, concerns only a node without data.
     NodeState noted =
         held ? state.withHeldData(true).withRemovedBy(0).withStartEmpty(false) : state;
     return Recoveries.newlyReported(noted, seen).map(noted::withRecoveries).orElse(noted);

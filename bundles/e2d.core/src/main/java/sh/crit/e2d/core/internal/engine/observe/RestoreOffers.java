@@ -18,9 +18,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /**
- * Checks the orders to restore that other nodes tell of. Such an order stops this node's etcd, and
- * on gossip that is not secured anybody can tell of one. There it counts only while the cluster's
- * lock is held for it, which takes the right to write to etcd.
+ * Checks the orders to restore that other nodes tell of. Such an operation stops this node's etcd,
+ * and on gossip that is not secured anybody can tell of one. There it counts only while the
+ * cluster's lock is held for it, which takes the right to write to etcd.
  *
  * <p>Without a caKey, a node accepts only the orders restore, follow and defrag --all from other
  * nodes, and a stranger can still interfere with a real one. A cluster with an alarm cannot record
@@ -53,8 +53,8 @@ public final class RestoreOffers {
   }
 
   /**
-   * Whether an order needs no lock, in a cluster that can write none. A fenced cluster must be able
-   * to follow its successor, and without TLS the ports of etcd are as open as the gossip.
+   * Whether an operation needs no lock, in a cluster that can write none. A fenced cluster must be
+   * able to follow its successor, and without TLS the ports of etcd are as open as the gossip.
    */
   public static boolean needsNoLock(EtcdCluster cluster, EngineConfig config) throws E2dException {
     List<String> problems = cluster.status(config.clientUrl(), DEADLINE).problems();

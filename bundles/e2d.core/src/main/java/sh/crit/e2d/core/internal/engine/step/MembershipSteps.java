@@ -58,7 +58,7 @@ final class MembershipSteps {
         });
   }
 
-  /** A removal and an operator's order must not both rely on the same voters. */
+  /** A removal and an operator's operation must not both rely on the same voters. */
   private <S extends Step.MembershipChange> StepTable.Action<S> locked(StepTable.Action<S> action) {
     return (step, run) ->
         lock.whileHeld(

@@ -26,7 +26,7 @@ public interface Restorer {
   Optional<RestoreView> underWay();
 
   /**
-   * What {@link #newest} offers only after an order: a backup that is not encrypted, or, as
+   * What {@link #newest} offers only after an operation: a backup that is not encrypted, or, as
    * ID@REVISION, the last state before changes that cannot be applied.
    */
   Optional<String> withheld();

@@ -52,8 +52,8 @@ final class StartSteps {
   }
 
   /**
-   * Saves the commitment before etcd can write anything. This ends an order to bootstrap an empty
-   * cluster.
+   * Saves the commitment before etcd can write anything. This ends an operation to bootstrap an
+   * empty cluster.
    */
   private void found(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();

@@ -72,7 +72,7 @@ public final class Turn {
     }
   }
 
-  /** The failure of an order that may succeed later. */
+  /** The failure of an operation that may succeed later. */
   public static E2dException refused(String why) {
     return new E2dException(
         ErrorCode.REFUSED_FOR_NOW,

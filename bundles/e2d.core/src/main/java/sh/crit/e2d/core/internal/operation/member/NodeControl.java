@@ -28,7 +28,7 @@ import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
 import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
 import sh.crit.e2d.core.internal.operation.CurrentCluster;
-import sh.crit.e2d.core.internal.operation.OrderWait;
+import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
@@ -40,7 +40,8 @@ import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
- * What all orders work with: the node's observations, its steps, and the lock on cluster changes.
+ * What all operations work with: the node's observations, its steps, and the lock on cluster
+ * changes.
  */
 public final class NodeControl {
   private static final Logger LOG = LoggerFactory.getLogger(NodeControl.class);
@@ -56,9 +57,9 @@ public final class NodeControl {
   private final Gossip gossip;
   private final Questions questions;
   private final Engine engine;
-  private final OrderWait wait;
+  private final OperationWait wait;
 
-  public NodeControl(EngineParts parts, Engine engine, OrderWait wait) {
+  public NodeControl(EngineParts parts, Engine engine, OperationWait wait) {
     this.client = parts.cluster();
     this.scheduler = parts.scheduler();
     this.lock = new ClusterChangeLock(parts.lock(), parts.scheduler());
@@ -219,7 +220,7 @@ public final class NodeControl {
 
   /**
    * The nodes heard lately. The last message of a silent node does not count: it may be the reason
-   * for the order.
+   * for the operation.
    */
   public List<NodeInfo> present() throws E2dException {
     return CompetingNodes.heardSince(oldestPresence(), seen().peers().sightings());

@@ -11,7 +11,7 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
-import sh.crit.e2d.core.internal.operation.OrderService;
+import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.notice.Notice;
@@ -33,7 +33,7 @@ public final class ConfigReconciler {
 
   private final EngineParts parts;
   private final Engine engine;
-  private final OrderService orders;
+  private final OperationService operations;
   private Optional<Long> sinceNanos = Optional.empty();
   private Optional<Long> refusedNanos = Optional.empty();
   private volatile List<Notice> waiting = List.of();
@@ -42,15 +42,15 @@ public final class ConfigReconciler {
   /** An etcd that is stopped, or does not serve yet, already differs in nothing. */
   private volatile boolean restarting;
 
-  public ConfigReconciler(EngineParts parts, Engine engine, OrderService orders) {
+  public ConfigReconciler(EngineParts parts, Engine engine, OperationService operations) {
     this.parts = parts;
     this.engine = engine;
-    this.orders = orders;
+    this.operations = operations;
   }
 
   /** The pending restart, in one line; empty for none. */
   public List<Notice> waiting() {
-    // An order may have restarted etcd since the last look.
+    // An operation may have restarted etcd since the last look.
     EtcdProgram.Difference difference = parts.process().program().difference();
     if (difference.wanted().isEmpty() && !restarting) {
       return List.of();
@@ -133,7 +133,8 @@ public final class ConfigReconciler {
     waiting = List.of(WaitingState.MOMENT.of(pendingRestart + ": in progress").as(Notice::new));
     restarting = true;
     try {
-      LOG.info("{}: {}", pendingRestart, String.join("; ", orders.applyConfiguration().effects()));
+      LOG.info(
+          "{}: {}", pendingRestart, String.join("; ", operations.applyConfiguration().effects()));
       waiting = List.of();
     } catch (E2dException e) {
       refusedNanos = Optional.of(parts.scheduler().nanos());

@@ -7,7 +7,7 @@ import sh.crit.e2d.core.internal.engine.step.Turn;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.gossip.Gossip;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** This node's {@link Turn} for the restart of an etcd, which also heeds pods that are to end. */
 public final class RestartTurn implements AutoCloseable {
@@ -25,7 +25,7 @@ public final class RestartTurn implements AutoCloseable {
   }
 
   /** Carries out this node's restart, like {@link Turn#during}. */
-  public List<String> during(PreparedOrder.Action restart) throws E2dException {
+  public List<String> during(PreparedOperation.Action restart) throws E2dException {
     return turn.during(restart::run);
   }
 

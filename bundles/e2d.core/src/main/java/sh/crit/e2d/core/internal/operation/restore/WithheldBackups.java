@@ -7,11 +7,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.engine.step.Restorer;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
-import sh.crit.e2d.internal.operation.PreparedOrder;
+import sh.crit.e2d.internal.operation.PreparedOperation;
 
-/** Lets nodes without a cluster restore a backup that they refuse until an operator orders it. */
+/**
+ * Lets nodes without a cluster restore a backup that they refuse until an operator operations it.
+ */
 final class WithheldBackups {
-  private static final String ONE_ORDER =
+  private static final String ONE_OPERATION =
       "nothing is deleted in the store, and you do not need"
           + " to run this command on the other nodes";
 
@@ -23,13 +25,13 @@ final class WithheldBackups {
     this.restorer = restorer;
   }
 
-  /** Makes the plan; empty if this node does not wait for such an order. */
-  Optional<PreparedOrder> prepare(String backup) throws E2dException {
-    Optional<Choice> choice = restorer.choice().filter(any -> RestoreOrder.isDown(control));
+  /** Makes the plan; empty if this node does not wait for such an operation. */
+  Optional<PreparedOperation> prepare(String backup) throws E2dException {
+    Optional<Choice> choice = restorer.choice().filter(any -> RestoreOperation.isDown(control));
     if (choice.isPresent()) {
       return Optional.of(answer(restorer.find(backup), choice.get()));
     }
-    Optional<String> withheld = restorer.withheld().filter(any -> RestoreOrder.isDown(control));
+    Optional<String> withheld = restorer.withheld().filter(any -> RestoreOperation.isDown(control));
     if (withheld.filter(state -> state.contains("@")).isPresent()) {
       return Optional.of(choose(restorer.find(backup), restorer.find(withheld.get())));
     }
@@ -41,7 +43,7 @@ final class WithheldBackups {
   /**
    * Lets the nodes restore any state, if there are doubts about the newest or it cannot be read.
    */
-  private PreparedOrder answer(Restorer.Known chosen, Choice asked) throws E2dException {
+  private PreparedOperation answer(Restorer.Known chosen, Choice asked) throws E2dException {
     control.requireNoCluster(control.seen());
     List<String> effects = new ArrayList<>();
     effects.add("the nodes restore " + chosen.id());
@@ -51,7 +53,7 @@ final class WithheldBackups {
           "everything written after revision %s is lost (the store reaches %s)"
               .formatted(chosen.revision(), asked.newest().id()));
     }
-    effects.add(ONE_ORDER);
+    effects.add(ONE_OPERATION);
     return releasing(chosen, effects);
   }
 
@@ -64,7 +66,7 @@ final class WithheldBackups {
   /**
    * Only offers the backup: the rules for a lost cluster decide whether and when it is restored.
    */
-  private PreparedOrder release(String backup) throws E2dException {
+  private PreparedOperation release(String backup) throws E2dException {
     control.requireNoCluster(control.seen());
     List<String> effects =
         List.of(
@@ -82,7 +84,8 @@ final class WithheldBackups {
    *
    * @param works the last state before the changes that cannot be applied
    */
-  private PreparedOrder choose(Restorer.Known chosen, Restorer.Known works) throws E2dException {
+  private PreparedOperation choose(Restorer.Known chosen, Restorer.Known works)
+      throws E2dException {
     control.requireNoCluster(control.seen());
     if (!base(chosen.id()).equals(base(works.id())) || chosen.revision() > works.revision()) {
       throw NodeControl.refused(
@@ -98,15 +101,15 @@ final class WithheldBackups {
     effects.add(
         "everything written after revision %s is lost (the store reaches revision %s)"
             .formatted(chosen.revision(), restorer.find("").revision()));
-    effects.add(ONE_ORDER);
+    effects.add(ONE_OPERATION);
     return releasing(chosen, effects);
   }
 
-  private PreparedOrder releasing(Restorer.Known state, List<String> what) {
+  private PreparedOperation releasing(Restorer.Known state, List<String> what) {
     String backup = state.id();
     List<String> effects = new ArrayList<>(what);
     effects.addAll(state.whose(""));
-    return PreparedOrder.of(
+    return PreparedOperation.of(
         backup,
         effects,
         () -> {

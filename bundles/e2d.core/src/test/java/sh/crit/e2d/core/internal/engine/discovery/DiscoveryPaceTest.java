@@ -25,7 +25,7 @@ import sh.crit.e2d.brain.QuorumLossState;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -34,7 +34,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** An engine without a quorum, whose cloud asks for 24 seconds between requests. */
 class DiscoveryPaceTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final Engine engine = bench.engine(new Cloud(), this::decide);
   private List<HostPort> peers = List.of();
   private List<CloudMachine> machines = List.of();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Member;
 
@@ -19,7 +19,7 @@ class ClusterPollerTest {
   private static final String OWN = Observations.CLIENT_URL;
   private static final String OTHER = voter(2).clientUrls().get(0);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ClusterPoller poller = new ClusterPoller(bench.parts(), OWN, () -> {});
 
   /** Returns the first endpoint of each read. No time passes. */

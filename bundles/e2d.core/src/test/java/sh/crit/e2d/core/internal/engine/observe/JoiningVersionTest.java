@@ -15,14 +15,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /** A new member must not bring a version that could not follow on the cluster's data. */
 class JoiningVersionTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ClusterReading reading = cluster(voter(1), voter(2));
 
   @BeforeEach

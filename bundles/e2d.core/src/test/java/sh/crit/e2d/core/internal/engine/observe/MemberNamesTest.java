@@ -22,7 +22,7 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.HandScheduler;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
@@ -35,7 +35,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Names of the domain "invalid" never resolve. */
 class MemberNamesTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ClusterReading reading = cluster(voter(1), voter(2));
 
   @BeforeEach

@@ -15,7 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.internal.cluster.ClusterReading;
@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 class StaleMemberCheckTest {
   private static final Duration NOW = Duration.ofSeconds(1);
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ClusterReading reading = cluster(voter(1), voter(2), voter(3));
 
   StaleMemberCheckTest() {

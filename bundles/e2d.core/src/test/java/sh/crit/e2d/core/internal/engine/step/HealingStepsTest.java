@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.internal.cluster.ClusterReading;
@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 /** Each step against a sick member asks the etcds themselves before it acts. */
 class HealingStepsTest {
   private static final String OWN = voter(1).clientUrls().get(0);
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   private void run(Step step) {
     EngineParts parts = bench.parts();

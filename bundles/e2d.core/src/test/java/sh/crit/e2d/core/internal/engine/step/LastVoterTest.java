@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
 /** A removal made by another member is persisted in the only voter's log. */
@@ -16,7 +16,7 @@ class LastVoterTest {
   private static final ClusterReading TWO = cluster(voter(1), voter(2));
   private static final ClusterReading ONE = cluster(voter(1));
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final LastVoter watch = new LastVoter(bench.parts(), Observations.CLIENT_URL);
 
   LastVoterTest() {

@@ -18,7 +18,7 @@ import sh.crit.e2d.brain.PlatformReport;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.observe.ObservationNotes;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
@@ -37,7 +37,7 @@ class RecoveriesTest {
   private static final Step RECOVER =
       new Step.Recover(new RecoveryBallot(1, "p", "n1", Observations.PEER_URL, 0xc1, 3, 95, ""));
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   /** The data of a member of the recovered cluster, which has only these members. */
   private static DataDescriptor after(long member, long... members) {

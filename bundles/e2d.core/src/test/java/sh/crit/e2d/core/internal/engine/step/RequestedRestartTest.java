@@ -17,7 +17,7 @@ import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeService;
@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.notice.Notice;
 
 /** {@code /ready}, {@code e2d status} and gossip all report the status in the engine's snapshot. */
 class RequestedRestartTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   @ParameterizedTest
   @CsvSource({

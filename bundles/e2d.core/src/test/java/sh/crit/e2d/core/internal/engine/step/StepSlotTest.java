@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.brain.NodeState;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.Scheduler;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 
@@ -21,7 +21,7 @@ import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 class StepSlotTest {
   private static final NodeState NAMED = NodeState.NEW.withName("n1");
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final List<StepRunner.Outcome> outcomes = new ArrayList<>();
   private final StepSlot slot =
       new StepSlot(

@@ -13,13 +13,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.brain.Step;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 
-/** Automatic removals and operators' orders exclude each other. */
+/** Automatic removals and operators' operations exclude each other. */
 class TurnStepsTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final ClusterReading reading = cluster(voter(1), voter(2), voter(3));
   private final List<Step> removals =
       List.of(new Step.RemoveMember(reading, voter(3), true), new Step.Leave(reading, voter(3)));
@@ -36,7 +36,7 @@ class TurnStepsTest {
   }
 
   @Test
-  void removesNoMemberDuringAnOrder() {
+  void removesNoMemberDuringAnOperation() {
     bench.lock.claim = Optional.of("'remove n2' on n3");
 
     for (Step step : removals) {
@@ -45,7 +45,7 @@ class TurnStepsTest {
     assertEquals(List.of(), bench.etcds.removed);
   }
 
-  /** The node of a stale member cannot join until it is removed, and no order relies on it. */
+  /** The node of a stale member cannot join until it is removed, and no operation relies on it. */
   @Test
   void removesStaleMemberWithoutTheLock() {
     bench.lock.claim = Optional.of("'remove n2' on n3");

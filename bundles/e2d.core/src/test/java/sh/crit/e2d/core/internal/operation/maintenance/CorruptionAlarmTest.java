@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
 /** Member 1 is the node's own, and leads. */
 class CorruptionAlarmTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   CorruptionAlarmTest() {
     bench.onDisk = Observations.intact(false);
@@ -31,14 +31,14 @@ class CorruptionAlarmTest {
   }
 
   private boolean disarms() {
-    bench.orders().corruption().maintain();
+    bench.operations().corruption().maintain();
     return bench.etcds.problems.isEmpty();
   }
 
   @Test
   void staysUntilTheMemberThatDiffersHasLeft() {
     bench.etcds.differing = Set.of(2L);
-    CorruptionAlarm alarm = bench.orders().corruption();
+    CorruptionAlarm alarm = bench.operations().corruption();
     alarm.maintain();
     assertTrue(alarm.warning().orElseThrow().contains("n1 and n3 against n2"));
     assertFalse(bench.etcds.problems.isEmpty());

@@ -15,7 +15,7 @@ import sh.crit.e2d.api.model.MachineNotice;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.DatabaseFile;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.Member;
 
 /** Member 1 is the node's own. */
@@ -25,7 +25,7 @@ class SpaceMaintenanceTest {
   private static final DatabaseFile HOLLOW = new DatabaseFile(500 * MIB, 100 * MIB, QUOTA);
   private static final List<String> FULL = List.of("memberID:2 alarm:NOSPACE ");
 
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   SpaceMaintenanceTest() {
     bench.onDisk = Observations.intact(false);

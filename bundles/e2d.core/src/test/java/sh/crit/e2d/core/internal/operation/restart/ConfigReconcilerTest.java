@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.internal.notice.Notice;
 
 /** Configuration changes that need a restart of etcd are applied when it is this node's turn. */
 class ConfigReconcilerTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   ConfigReconcilerTest() {
     bench.running = true;

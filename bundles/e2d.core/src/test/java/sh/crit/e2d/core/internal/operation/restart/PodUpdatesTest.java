@@ -18,17 +18,17 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.core.internal.BenchEtcds;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PodSet;
 import sh.crit.e2d.internal.cluster.PodSet.Pod;
 import sh.crit.e2d.internal.node.Orchestrator;
-import sh.crit.e2d.internal.operation.Order;
+import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
 /** This node is the pod p-1 and leads; p-2 and p-0 have the members 2 and 3. */
 class PodUpdatesTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
   private final List<String> evicted = new ArrayList<>();
   private Set<String> outdated = Set.of("p-0", "p-1", "p-2");
   private int replicas = 3;
@@ -77,7 +77,7 @@ class PodUpdatesTest {
   }
 
   private void assertEndsWith(String waiting, String... pods) {
-    PodUpdates updates = bench.orders().updates();
+    PodUpdates updates = bench.operations().updates();
     for (int look = 0; look < 3; look++) {
       updates.follow();
       bench.scheduler.pass(Duration.ofSeconds(10));
@@ -134,14 +134,15 @@ class PodUpdatesTest {
   @Test
   void noEtcdRestartsBesideATerminatingPod() {
     evicted.add("p-2");
-    E2dException e = assertThrows(E2dException.class, () -> bench.order(Order.Kind.RESTART, ""));
+    E2dException e =
+        assertThrows(E2dException.class, () -> bench.operation(Operation.Kind.RESTART, ""));
     assertTrue(e.getMessage().contains("the pod p-2 is terminating"), e.getMessage());
   }
 
   @Test
   void etcdRestartsWhileKubernetesIsSilent() throws E2dException {
     silent = true;
-    assertTrue(bench.order(Order.Kind.RESTART, "").done());
+    assertTrue(bench.operation(Operation.Kind.RESTART, "").done());
     assertEquals(1, bench.pods.warnings().size());
   }
 
@@ -149,7 +150,7 @@ class PodUpdatesTest {
   void aSurplusLeaderHandsOverAndLeavesBeforeItStops() {
     replicas = 1;
     bench.duringPause(() -> bench.etcds.reading = Optional.of(cluster(member(3), member(2))));
-    bench.orders().updates().beforeStop();
+    bench.operations().updates().beforeStop();
     assertEquals(List.of(3L), bench.etcds.led);
     assertEquals(List.of(1L), bench.etcds.removed);
   }
@@ -157,17 +158,17 @@ class PodUpdatesTest {
   @Test
   void onlyALeaderHandsOverWhenItsPodIsDeleted() {
     bench.etcds.leaderId = 1;
-    bench.orders().beforeStop();
+    bench.operations().beforeStop();
     assertEquals(List.of(2L), bench.etcds.led);
 
     bench.etcds.leaderId = 2;
-    bench.orders().beforeStop();
+    bench.operations().beforeStop();
     assertEquals(List.of(2L), bench.etcds.led);
   }
 
   @Test
   void aStopIsDelayedOnlyWhileTheSetShrinks() {
-    PodUpdates updates = bench.orders().updates();
+    PodUpdates updates = bench.operations().updates();
     updates.beforeStop();
     assertEquals(HandScheduler.NOW, bench.scheduler.nanos());
     replicas = 2;

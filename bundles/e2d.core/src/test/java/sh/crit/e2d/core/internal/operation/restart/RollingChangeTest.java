@@ -17,15 +17,15 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
-import sh.crit.e2d.core.internal.OrderBench;
+import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.operation.Order.Kind;
+import sh.crit.e2d.internal.operation.Operation.Kind;
 
 /** An etcd is restarted only while the other members can serve without it. */
 class RollingChangeTest {
-  private final OrderBench bench = new OrderBench();
+  private final OperationBench bench = new OperationBench();
 
   RollingChangeTest() {
     bench.running = true;
@@ -39,7 +39,7 @@ class RollingChangeTest {
   }
 
   private void assertRefused(String subject, String why) {
-    E2dException e = assertThrows(E2dException.class, () -> bench.order(Kind.RESTART, subject));
+    E2dException e = assertThrows(E2dException.class, () -> bench.operation(Kind.RESTART, subject));
     assertTrue(e.getMessage().contains(why), e.getMessage());
     assertEquals(List.of(), bench.launches, "a refused order stops no etcd");
   }
@@ -50,7 +50,7 @@ class RollingChangeTest {
 
   @Test
   void restartsUnderTheLock() throws Exception {
-    String done = bench.order(Kind.RESTART, "").effects().toString();
+    String done = bench.operation(Kind.RESTART, "").effects().toString();
 
     assertTrue(done.contains("serves again"), done);
     assertEquals(List.of(EtcdLaunch.Mode.RESTART), launched());
@@ -63,7 +63,7 @@ class RollingChangeTest {
   void keepsTheLockWhileALargeDatabaseIsLoaded() throws Exception {
     bench.scheduler.beBusyFor(Duration.ofMinutes(5));
 
-    String done = bench.order(Kind.RESTART, "").effects().toString();
+    String done = bench.operation(Kind.RESTART, "").effects().toString();
 
     assertTrue(done.contains("serves again after 5 min"), done);
     assertEquals(60, bench.lock.renewals);
@@ -74,7 +74,7 @@ class RollingChangeTest {
     bench.etcds.blocked = Set.of(1L);
     bench.duringPause(() -> bench.scheduler.pass(Duration.ofSeconds(4)));
 
-    E2dException e = assertThrows(E2dException.class, () -> bench.order(Kind.RESTART, ""));
+    E2dException e = assertThrows(E2dException.class, () -> bench.operation(Kind.RESTART, ""));
 
     assertTrue(e.getMessage().contains("has not served since; it runs"), e.getMessage());
     assertEquals(15, Duration.ofNanos(bench.scheduler.nanos() - HandScheduler.NOW).toMinutes());
@@ -90,7 +90,7 @@ class RollingChangeTest {
       bench.etcds.blocked = bench.program.loaded < 8L << 30 ? Set.of(1L) : Set.of();
     });
 
-    String done = bench.order(Kind.RESTART, "").effects().toString();
+    String done = bench.operation(Kind.RESTART, "").effects().toString();
 
     assertTrue(done.contains("serves again"), done);
     assertTrue(Duration.ofNanos(bench.scheduler.nanos() - HandScheduler.NOW).toMinutes() > 40);
@@ -123,7 +123,7 @@ class RollingChangeTest {
     assertRefused("", "no answer from n2");
 
     bench.etcds.blocked = Set.of();
-    bench.order(Kind.RESTART, "");
+    bench.operation(Kind.RESTART, "");
     assertEquals(List.of(3L), bench.etcds.led);
   }
 
@@ -131,7 +131,7 @@ class RollingChangeTest {
   void movesLeadershipFirst() throws Exception {
     runs(Set.of(1L, 2L, 3L), voter(1), voter(2), voter(3));
 
-    bench.order(Kind.RESTART, "n1");
+    bench.operation(Kind.RESTART, "n1");
 
     assertEquals(List.of(2L), bench.etcds.led);
     assertEquals(List.of(EtcdLaunch.Mode.RESTART), launched());
@@ -163,7 +163,7 @@ class RollingChangeTest {
     bench.sightings.clear();
     runs(Set.of(1L), voter(1));
 
-    bench.order(Kind.RESTART, "");
+    bench.operation(Kind.RESTART, "");
 
     assertEquals(List.of(EtcdLaunch.Mode.RESTART), launched());
     assertEquals(List.of(), bench.etcds.led);
@@ -177,7 +177,7 @@ class RollingChangeTest {
     assertEquals(Map.of(), bench.etcds.readdressed);
 
     bench.etcds.secured = Set.of(1L, 2L, 3L);
-    String done = bench.order(Kind.RESTART, "").effects().toString();
+    String done = bench.operation(Kind.RESTART, "").effects().toString();
 
     assertTrue(done.contains("serves again"), done);
     assertEquals(Map.of(1L, "https://10.0.0.1:2380"), bench.etcds.readdressed);
@@ -185,7 +185,7 @@ class RollingChangeTest {
     assertEquals(List.of(EtcdLaunch.Mode.RESTART), launched());
 
     bench.etcds.readdressed.clear();
-    bench.order(Kind.RESTART, "");
+    bench.operation(Kind.RESTART, "");
     assertEquals(Map.of(), bench.etcds.readdressed, "once is enough");
   }
 
@@ -199,7 +199,7 @@ class RollingChangeTest {
     assertEquals(Map.of(), bench.etcds.readdressed);
 
     bench.etcds.version = "3.5.31";
-    bench.order(Kind.RESTART, "");
+    bench.operation(Kind.RESTART, "");
     assertEquals(Set.of(1L), bench.etcds.readdressed.keySet());
   }
 
@@ -208,7 +208,7 @@ class RollingChangeTest {
     bench.scheme = "https:";
     bench.etcds.secured = Set.of(2L, 3L);
 
-    bench.order(Kind.RESTART, "");
+    bench.operation(Kind.RESTART, "");
 
     assertEquals(Map.of(), bench.etcds.readdressed);
     assertEquals(List.of(EtcdLaunch.Mode.RESTART), launched());

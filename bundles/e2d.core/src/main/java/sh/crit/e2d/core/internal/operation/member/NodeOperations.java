@@ -1,0 +1,312 @@
+package sh.crit.e2d.core.internal.operation.member;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Brain;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.restore.RestoreOperation;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.operation.PreparedOperation;
+
+/** Operations about this node and its data. */
+public final class NodeOperations {
+  private final NodeControl control;
+
+  public NodeOperations(NodeControl control) {
+    this.control = control;
+  }
+
+  public PreparedOperation pause() throws E2dException {
+    Optional<Observation> seen = control.lastSeen();
+    if (seen.filter(s -> s.state().stance() == Stance.LEFT).isPresent()) {
+      throw NodeControl.refused("this node has left its cluster; e2d resume lets it join again");
+    }
+    boolean running = seen.filter(s -> s.etcd().running()).isPresent();
+    return stance(
+        Stance.PAUSED,
+        "this node changes nothing until e2d resume; etcd "
+            + (running ? "keeps running" : "is not running and will not be started"));
+  }
+
+  /**
+   * Ends a pause. On a node that is already active, it withdraws the acceptance of a restore in
+   * place instead. It never does both: the operator who ends a pause may not know of the restore.
+   */
+  public PreparedOperation resume() throws E2dException {
+    Optional<Observation> seen = control.lastSeen();
+    if (seen.isPresent() && seen.get().state().stance() == Stance.ACTIVE) {
+      Optional<Rewind> left = RestoreOperation.inDoubt(seen.get(), control.present());
+      if (left.isPresent()) {
+        return withdrawRestore(left.get());
+      }
+    }
+    boolean standsBy = seen.flatMap(s -> s.state().rewind()).isPresent();
+    return stance(
+        Stance.ACTIVE,
+        "this node is active again"
+            + (standsBy ? "; it participates in a pending restore, see e2d status" : ""));
+  }
+
+  /** Withdraws the acceptance of a restore, if no reachable node has decided it or still can. */
+  private PreparedOperation withdrawRestore(Rewind accepted) {
+    List<String> effects =
+        List.of(
+            "this node stops waiting for the node at "
+                + accepted.initiator()
+                + ", which was to restore backup "
+                + accepted.backup()
+                + ". That node is unreachable and must be permanently lost with its disk: if it"
+                + " had decided the restore and comes back, later writes may be lost",
+            "etcd starts here with its current data as soon as a majority of the members does",
+            "if the other nodes have already moved their data aside, the cluster continues with"
+                + " this node's data after healthCheckTimeout");
+    return new PreparedOperation(
+        accepted.mark(),
+        effects,
+        () -> {
+          control.remember(state ->
+              state.rewind().filter(accepted::equals).isPresent() ? state.withoutOffer() : state);
+          return effects;
+        },
+        true);
+  }
+
+  private PreparedOperation stance(Stance stance, String effect) {
+    return PreparedOperation.of(
+        stance.name(),
+        List.of(effect),
+        () -> {
+          control.remember(state -> state.withStance(stance));
+          return List.of(effect);
+        });
+  }
+
+  public PreparedOperation leave() throws E2dException {
+    CurrentCluster cluster = control.cluster();
+    Member own =
+        cluster
+            .own(control.seen())
+            .orElseThrow(() ->
+                NodeControl.refused("this node is not a member of a cluster, so it cannot leave"));
+    requireOwnData(cluster, own);
+    cluster.requireNoneLeaving(control.present(), own);
+    List<Member> rest = cluster.healthyVotersBut(own);
+    long votersAfter = cluster.reading().voters() - (own.learner() ? 0 : 1);
+    if (votersAfter == 0) {
+      return handOver(cluster, own);
+    }
+    if (rest.isEmpty() || rest.size() < ClusterSpec.quorum(votersAfter)) {
+      throw NodeControl.refused(
+          rest.size()
+              + " of the other "
+              + HumanText.count(votersAfter, "voter answers", "voters answer")
+              + ", too few for a quorum without this one; start the others first");
+    }
+    List<String> effects =
+        List.of(
+            "this node, member "
+                + CurrentCluster.label(own)
+                + ", leaves the cluster, which keeps "
+                + HumanText.count(votersAfter, "voter")
+                + "; "
+                + ClusterSpec.tolerance(rest.size(), votersAfter),
+            "its data is moved aside and kept",
+            "it does not join again until e2d resume");
+    return PreparedOperation.of(
+        cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
+  }
+
+  /** The only voter leaves after a spare has joined. */
+  private PreparedOperation handOver(CurrentCluster cluster, Member own) throws E2dException {
+    ClusterSpec spec = control.config().spec();
+    if (spec.requiredClusterSize() > 1
+        || Brain.spares(spec, control.seen(), control.nanos()).isEmpty()) {
+      throw NodeControl.refused(
+          "this is the last voter; use bin/stop to stop it and keep its data, or first start another node, which can take over");
+    }
+    List<String> effects =
+        List.of(
+            "a spare joins the cluster and takes it over; both machines must run until that is done",
+            "then this node, member "
+                + CurrentCluster.label(own)
+                + ", leaves, and clients must use the new member",
+            "its data is moved aside and kept",
+            "it does not join again until e2d resume");
+    return PreparedOperation.of(
+        cluster.basis() + HexId.format(own.id()) + effects, effects, () -> leaving(cluster, own));
+  }
+
+  /**
+   * Holds the lock only while it saves the operation; the steps that follow take the lock again.
+   * While another node holds the lock, the operator is told so.
+   */
+  private List<String> leaving(CurrentCluster cluster, Member own) throws E2dException {
+    return control.change(
+        cluster,
+        "leave",
+        ClusterChangeLock.A_CHANGE,
+        lease -> {
+          cluster.requireNoneLeaving(control.present(), own);
+          cluster.confirmMembers();
+          control.remember(state -> state.withStance(Stance.LEFT));
+          return List.of("this node is leaving");
+        });
+  }
+
+  /** Data that names no member of this cluster cannot show when the node has left. */
+  private void requireOwnData(CurrentCluster cluster, Member own) throws E2dException {
+    DataDescriptor data = NodeControl.data(control.seenWithData());
+    if (data.isAbsent()) {
+      requireNoOtherHolder(cluster, own);
+    }
+    boolean foreign = data.isIntact() && data.clusterId() != cluster.reading().clusterId();
+    if (foreign || data.state() == DataDescriptor.State.CORRUPT) {
+      throw NodeControl.refused(
+          "the data here is "
+              + (foreign
+                  ? "of cluster " + HexId.format(data.clusterId()) + ", not of the running one"
+                  : "corrupt")
+              + "; use e2d remove "
+              + CurrentCluster.label(own)
+              + " on another node");
+    }
+  }
+
+  /** A member that is listed at this address may run on another node. */
+  private void requireNoOtherHolder(CurrentCluster cluster, Member listed) throws E2dException {
+    Optional<String> holder =
+        Stream.concat(control.present().stream(), control.silent().stream())
+            .filter(p -> p.data().isOf(cluster.reading().clusterId(), listed.id()))
+            .filter(p -> !p.peerUrl().equals(control.config().peerUrl()))
+            .map(p -> "node " + p.name() + " at " + p.gossip() + " has its data")
+            .findFirst()
+            .or(() ->
+                cluster.answers(listed) ? Optional.of("the member answers") : Optional.empty());
+    if (holder.isPresent()) {
+      throw NodeControl.refused(
+          "member "
+              + CurrentCluster.label(listed)
+              + " is listed at this node's address, but runs on another node: "
+              + holder.get()
+              + "; use e2d leave there, or e2d remove on a third node");
+    }
+  }
+
+  /**
+   * For a node whose data is lost for good. If a backup may exist, a node that was removed only
+   * forgets that cluster: with it, there may be enough nodes for a restore.
+   */
+  public PreparedOperation bootstrap() throws E2dException {
+    Observation seen = control.seenWithData();
+    control.requireNoCluster(seen);
+    if (!NodeControl.data(seen).isAbsent()) {
+      throw NodeControl.refused("this node has data; bootstrap needs an empty data directory");
+    }
+    boolean disregards = mayHaveBackup(seen);
+    if (seen.state().removedBy() != 0 && disregards) {
+      return takePartAgain(seen);
+    }
+    requireNoData(seen);
+    if (!seen.state().heldData() && seen.state().removedBy() == 0 && !disregards) {
+      throw NodeControl.refused(
+          "this node is not waiting for lost data or for a"
+              + " backup; e2d status shows what it waits for");
+    }
+    List<String> effects = bootstrapEffects(disregards, seen);
+    return PreparedOperation.of(
+        control.config().instance() + effects,
+        effects,
+        () -> {
+          control.remember(
+              state -> state.withHeldData(false).withRemovedBy(0).withStartEmpty(disregards));
+          return effects;
+        });
+  }
+
+  /** As safe as a new node: it bootstraps nothing while it hears a node with data. */
+  private PreparedOperation takePartAgain(Observation seen) {
+    String cluster = HexId.format(seen.state().removedBy());
+    List<String> effects =
+        List.of(
+            "cluster "
+                + cluster
+                + ", which removed this node, is abandoned and must be permanently lost;"
+                + " if it is still running, this may cause a split brain",
+            "this node participates again when the nodes bootstrap a cluster or restore one from "
+                + backupUrl()
+                + "; to create a new, empty cluster instead, run the command once more");
+    return PreparedOperation.of(
+        control.config().instance() + effects,
+        effects,
+        () -> {
+          control.remember(state -> state.withRemovedBy(0));
+          return effects;
+        });
+  }
+
+  private void requireNoData(Observation seen) throws E2dException {
+    List<NodeInfo> gone = Brain.gone(control.config().spec(), seen, control.nanos());
+    for (PeerSighting sighting : seen.peers().sightings()) {
+      NodeInfo peer = sighting.info();
+      if (!gone.contains(peer) && (peer.etcdRunning() || !peer.data().isAbsent())) {
+        throw NodeControl.refused(
+            "node "
+                + peer.name()
+                + " at "
+                + peer.gossip()
+                + " holds data; use e2d recover on that"
+                + " node to continue with it");
+      }
+    }
+  }
+
+  private List<String> bootstrapEffects(boolean disregards, Observation seen) {
+    List<String> effects = new ArrayList<>();
+    if (disregards) {
+      effects.add(
+          "no backup is restored, even if "
+              + (backupUrl().isEmpty() ? "other nodes can read one" : backupUrl() + " has one")
+              + "; existing backups are kept, and restores use them until you run e2d snapshot --replace-newer");
+    }
+    if (seen.state().removedBy() != 0) {
+      effects.add(
+          "cluster "
+              + HexId.format(seen.state().removedBy())
+              + ", which removed this node, is abandoned; if it is"
+              + " still running, this causes a split brain");
+    } else if (seen.state().heldData()) {
+      effects.add(
+          "this node's previous data is abandoned; never start a copy of it that turns up later");
+    }
+    effects.add(
+        "this node may bootstrap a new, empty cluster with the other nodes"
+            + " that received this command; run it on each of them");
+    return effects;
+  }
+
+  /** Applies to all nodes: an empty cluster is bootstrapped only if no node can read a backup. */
+  private static boolean mayHaveBackup(Observation seen) {
+    return Stream.concat(
+            Stream.of(seen.backup().value().orElse(BackupState.UNKNOWN)),
+            seen.peers().sightings().stream().flatMap(s -> s.info().backup().stream()))
+        .anyMatch(b -> b.isUnknown() || b.kind() == BackupState.Kind.HOLDS);
+  }
+
+  private String backupUrl() {
+    return control.config().backupUrl();
+  }
+}

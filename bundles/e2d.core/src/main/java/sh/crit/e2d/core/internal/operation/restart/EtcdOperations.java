@@ -1,0 +1,277 @@
+package sh.crit.e2d.core.internal.operation.restart;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.Member;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.PreparedOperation;
+
+/** Operations to restart the local etcd, with the current configuration or as another version. */
+public final class EtcdOperations {
+  private static final Duration STATUS = Duration.ofSeconds(3);
+
+  private final EtcdProcess process;
+  private final EtcdProgram program;
+  private final NodeControl control;
+  private final RollingChange rolling;
+  private final PeerTls peerTls;
+  private final Downgrade downgrade;
+  private final PreChangeBackup backups;
+
+  public EtcdOperations(EngineParts parts, NodeControl control, RollingChange rolling) {
+    this.process = parts.process();
+    this.program = process.program();
+    this.control = control;
+    this.rolling = rolling;
+    this.peerTls = new PeerTls(control);
+    this.downgrade = new Downgrade(control);
+    this.backups = parts.preChangeBackup();
+  }
+
+  /** Refuses an operation that would stop an etcd which cannot start again. */
+  public PreparedOperation ifStartable(PreparedOperation operation) throws E2dException {
+    program.checkFlags();
+    return operation;
+  }
+
+  /** Prepares the adoption of another etcd's data, if that waits for a confirmation. */
+  public Optional<PreparedOperation> adoption() throws E2dException {
+    List<String> plan = program.adoptionPlan();
+    PreparedOperation.Action confirm =
+        () -> {
+          program.confirmAdoption(plan);
+          return List.of("e2d adopts the data; e2d status shows when etcd serves");
+        };
+    return plan.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new PreparedOperation(plan.toString(), plan, confirm, true));
+  }
+
+  public PreparedOperation restart(Operation.Restart operation) throws E2dException {
+    String name = control.seen().self().name();
+    String wanted = operation.node().orElse(name);
+    if (!wanted.equals(name)) {
+      throw NodeControl.refused("this node is " + name + "; run the command on " + wanted);
+    }
+    RollingChange.Others others = rolling.check();
+    program.check();
+    Optional<String> refused = program.refusedFlags();
+    if (refused.isPresent() && program.difference().wanted().isEmpty()) {
+      throw new E2dException(ErrorCode.BAD_CONFIGURATION, "order", "etcd.flags", refused.get());
+    }
+    Optional<String> upgrade = minorUpgrade();
+    if (upgrade.isPresent()) {
+      throw NodeControl.refused(upgrade.get() + "; use e2d upgrade for that");
+    }
+    List<String> effects = new ArrayList<>(others.effects());
+    effects.add("etcd on " + name + " restarts with its data");
+    effects.addAll(program.difference().wanted());
+    Optional<Member> changesToTls = peerTls.due(others.cluster());
+    changesToTls.ifPresent(m ->
+        effects.add(
+            "the other members then connect to it with TLS, " + control.config().peerUrl()));
+    RollingChange.Change change =
+        restart -> {
+          if (changesToTls.isPresent()) {
+            peerTls.announce(others.cluster().orElseThrow(), changesToTls.get());
+          }
+          return restart.run();
+        };
+    return PreparedOperation.of(
+        others.basis() + effects, effects, () -> rolling.run(others, "restart", change));
+  }
+
+  /**
+   * Describes the change of etcd's minor version that a restart would make; empty for none. Such a
+   * change limits which versions the cluster can go back to, so it needs an order of its own.
+   */
+  private Optional<String> minorUpgrade() throws E2dException {
+    String next = program.nextVersion();
+    return version()
+        .filter(now -> !Lineage.isSameLine(now, next))
+        .map(now -> "etcd " + now + " runs, and " + next + " would be started");
+  }
+
+  /**
+   * The operation that a change of the configuration requires.
+   *
+   * @throws E2dException PRECONDITION_FAILED if the whole cluster would be downgraded, which a
+   *     single outdated configuration must not cause, or if nobody has asked for the other minor
+   *     version
+   */
+  public Operation.Intent forConfiguration() throws E2dException {
+    String next = program.nextVersion();
+    // A status request that fails must not turn an upgrade into a plain restart.
+    if (Lineage.isSameLine(version().orElse(process.version()), next)) {
+      return new Operation.Restart(Optional.empty());
+    }
+    if (program.difference().wanted().stream().noneMatch(line -> line.startsWith("etcd.binary:"))) {
+      throw NodeControl.refused(
+          "a restart would also change etcd to "
+              + next
+              + "; run e2d upgrade, or set etcd.binary to the version that runs");
+    }
+    if (Lineage.isDowngrade(next, control.cluster().versions())) {
+      throw NodeControl.refused(
+          "downgrading the cluster to etcd "
+              + Lineage.line(next)
+              + " requires a command: run e2d upgrade on one node, and the others follow");
+    }
+    return new Operation.Upgrade(Optional.empty(), Optional.empty());
+  }
+
+  /** The version of the running etcd; empty when it does not answer. */
+  private Optional<String> version() {
+    try {
+      return Optional.of(control.client().status(control.config().clientUrl(), STATUS).version());
+    } catch (E2dException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Prepares the change to another etcd program. */
+  public PreparedOperation upgrade(
+      Operation.Upgrade operation, boolean withoutBackup, Consumer<String> progress)
+      throws E2dException {
+    program.checkAdoption();
+    Path target = target(operation);
+    String next = program.version(target);
+    RollingChange.Others others = rolling.check();
+    program.check();
+    String now = requireVersion();
+    requireDifference(now, next);
+    boolean down = requireSuccessor(now, next, others.cluster());
+    List<String> effects = new ArrayList<>(program.checkUpgrade(target));
+    Lineage.doubt(next).ifPresent(effects::add);
+    Lineage.advice(now, next).ifPresent(effects::add);
+    consequence(down, now, next).ifPresent(effects::add);
+    effects.addAll(others.effects());
+    effects.add("etcd " + next + ", " + target + ", replaces " + now + " on this node");
+    effects.add("if it does not start, " + now + " is started again");
+    RollingChange.Change replace =
+        restart -> {
+          program.replace(target, "by e2d upgrade");
+          return restart.run();
+        };
+    RollingChange.Change change =
+        down ? downgrade.around(others.cluster().orElseThrow(), next, replace) : replace;
+    return new PreparedOperation(
+        others.basis() + effects,
+        effects,
+        () -> {
+          List<String> done = rolling.run(others, "upgrade to " + next, change);
+          return Lineage.isSameLine(now, next)
+              ? done
+              : withRest(done, others.cluster(), next, () -> backUp(withoutBackup, progress));
+        },
+        !Lineage.isSameLine(now, next));
+  }
+
+  private Path target(Operation.Upgrade operation) throws E2dException {
+    if (operation.version().isPresent()) {
+      return program.bundled(operation.version().get().replace("v", ""));
+    }
+    return operation.binary().isPresent() ? operation.binary().get() : program.configured();
+  }
+
+  private String requireVersion() throws E2dException {
+    return version()
+        .orElseThrow(() ->
+            NodeControl.refused(
+                "the etcd of this node does not answer, so its version is unknown"));
+  }
+
+  /**
+   * Checks that a version may follow in this cluster.
+   *
+   * @return whether the whole cluster must be downgraded for it
+   */
+  private static boolean requireSuccessor(String now, String next, Optional<CurrentCluster> cluster)
+      throws E2dException {
+    List<String> members = cluster.isPresent() ? cluster.get().versions() : List.of(now);
+    if (cluster.isPresent() && Lineage.isDowngrade(next, members)) {
+      return true;
+    }
+    Optional<String> objection = Lineage.objection(next, members);
+    if (objection.isPresent()) {
+      throw NodeControl.refused("cannot change to etcd " + next + " now: " + objection.get());
+    }
+    return false;
+  }
+
+  /** What a change of the minor version means for the whole cluster. */
+  private static Optional<String> consequence(boolean down, String now, String next) {
+    if (down) {
+      return Optional.of(
+          "the whole cluster is downgraded to etcd "
+              + Lineage.line(next)
+              + ": this node first, then the others with the same command");
+    }
+    if (!Lineage.isLaterLine(next, now)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Lineage.isDowngrade(now, List.of(next))
+            ? "when all members run it, only the whole cluster can go back to " + Lineage.line(now)
+            : "when all members run it, the cluster cannot go back to "
+                + now
+                + ", except by restoring a backup");
+  }
+
+  /** With the members that do not run the new minor version yet. */
+  private List<String> withRest(
+      List<String> done, Optional<CurrentCluster> cluster, String next, Supplier<String> backUp) {
+    List<String> all = new ArrayList<>(done);
+    String minor = Lineage.line(next);
+    List<Member> rest = cluster.map(c -> c.without(minor)).orElse(List.of());
+    all.add(
+        rest.isEmpty()
+            ? "all members run etcd " + minor
+            : "to be changed next: " + CurrentCluster.labels(rest));
+    if (rest.isEmpty() && backups.configured()) {
+      all.add(backUp.get());
+    }
+    return all;
+  }
+
+  /**
+   * The last backup tells a restore which version the cluster ran. The upgrade stands without it.
+   */
+  private String backUp(boolean withoutBackup, Consumer<String> progress) {
+    String risk = "until the next backup, a total loss may bring the previous version back; ";
+    if (withoutBackup) {
+      return risk + "run e2d snapshot to take one";
+    }
+    try {
+      return "backup "
+          + backups.make(progress).id()
+          + " brings this version back after a total loss";
+    } catch (E2dException e) {
+      return "warning: " + risk + "the backup has just failed: " + e.getMessage();
+    }
+  }
+
+  private void requireDifference(String now, String next) throws E2dException {
+    EtcdProgram.Difference difference = program.difference();
+    if (now.equals(next) && difference.wanted().isEmpty() && difference.found().isEmpty()) {
+      throw NodeControl.refused(
+          "etcd "
+              + next
+              + " runs already; there is nothing to upgrade, unless you specify another version");
+    }
+  }
+}

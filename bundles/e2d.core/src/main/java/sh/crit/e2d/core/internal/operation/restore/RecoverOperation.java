@@ -1,0 +1,190 @@
+package sh.crit.e2d.core.internal.operation.restore;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.api.model.Stance;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.core.internal.engine.EngineParts;
+import sh.crit.e2d.core.internal.engine.observe.CompetingNodes;
+import sh.crit.e2d.core.internal.operation.CurrentCluster;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.operation.Operation;
+import sh.crit.e2d.internal.operation.PreparedOperation;
+
+/**
+ * Continues a cluster with this node's data alone, when the operator knows that the others are
+ * lost.
+ */
+public final class RecoverOperation {
+  private final NodeControl control;
+  private final EngineParts parts;
+
+  public RecoverOperation(EngineParts parts, NodeControl control) {
+    this.parts = parts;
+    this.control = control;
+  }
+
+  public PreparedOperation prepare(Operation.Recover operation) throws E2dException {
+    String name = control.seen().self().name();
+    if (!operation.node().equals(name)) {
+      throw NodeControl.refused(
+          "this node is " + name + "; run the command on " + operation.node());
+    }
+    Observation seen = control.seenWithData();
+    control.requireNoCluster(seen);
+    NodeControl.requireSupportedVersions(control.present());
+    if (seen.state().stance() == Stance.PAUSED && seen.etcd().running()) {
+      throw NodeControl.refused(
+          "this node is paused, so it would not start etcd again if the recovery were refused; use"
+              + " e2d resume first");
+    }
+    DataDescriptor own = usableData(seen);
+    Optional<StoreStanding> taken =
+        seen.peers()
+            .signs()
+            .store()
+            .value()
+            .filter(s -> s.verdict() == StoreStanding.Verdict.TAKEN);
+    if (taken.isPresent() && !seen.etcd().running()) {
+      throw NodeControl.refused(
+          taken.get().owner()
+              + " has replaced this cluster; to keep the old data, run e2d takeover first");
+    }
+    requireBest(seen, own);
+    List<String> effects = effects(seen, own);
+    return PreparedOperation.of(
+        own.lastTerm() + "/" + own.index() + effects,
+        effects,
+        () -> {
+          control.perform(
+              new Step.GoOnAlone(
+                  own.clusterId(), own.lastTerm(), own.index(), control.config().peerUrl()));
+          return List.of(
+              "etcd was started as the only member of its cluster; e2d status shows when it"
+                  + " serves");
+        });
+  }
+
+  /**
+   * The local data.
+   *
+   * @throws E2dException PRECONDITION_FAILED when etcd cannot continue alone with it
+   */
+  private DataDescriptor usableData(Observation seen) throws E2dException {
+    DataDescriptor own =
+        seen.etcd().running() && seen.etcd().data().value().isEmpty()
+            ? ofSilentEtcd()
+            : NodeControl.data(seen);
+    if (!own.isIntact()) {
+      throw NodeControl.refused("there is no intact data on this node");
+    }
+    if (own.members().stream().anyMatch(m -> m.id() == own.memberId() && m.learner())) {
+      throw NodeControl.refused(
+          "this node's member is a learner, which cannot continue alone; run the command on a"
+              + " voter, or restore member/snap/db with etcdutl snapshot restore"
+              + " --skip-hash-check");
+    }
+    return own;
+  }
+
+  /**
+   * An etcd that has started without a quorum does not answer, so its files are read. As for any
+   * running etcd, the term of the last entry counts as unknown.
+   */
+  private DataDescriptor ofSilentEtcd() {
+    DataDescriptor read = parts.data().inspect();
+    return new DataDescriptor(
+        read.state(),
+        read.clusterId(),
+        read.memberId(),
+        read.memberName(),
+        read.term(),
+        0,
+        read.index(),
+        read.revision(),
+        read.members(),
+        read.detail());
+  }
+
+  /** The log of a running etcd can be compared only after it has stopped, so the step does that. */
+  private void requireBest(Observation seen, DataDescriptor own) throws E2dException {
+    Optional<String> rival =
+        seen.etcd().running()
+            ? CompetingNodes.inTheWay(own, control.config().peerUrl(), control.present())
+            : CompetingNodes.fresher(own, control.config().peerUrl(), control.present());
+    if (rival.isPresent()) {
+      throw NodeControl.refused(rival.get());
+    }
+  }
+
+  private List<String> effects(Observation seen, DataDescriptor own) throws E2dException {
+    List<String> effects = new ArrayList<>();
+    silentHolders(own).forEach(p -> effects.add(mayBeFresher(p)));
+    effects.add(extent(seen, own));
+    effects.add("all later writes are lost");
+    effects.addAll(parts.restorer().effectsOnClients(List.of()));
+    seen.etcd()
+        .refusal()
+        .map(exit ->
+            "etcd refused this data when it last ran, and may refuse it again: " + exit.detail())
+        .ifPresent(effects::add);
+    own.members().stream()
+        .filter(m -> m.id() != own.memberId())
+        .map(m ->
+            "member "
+                + CurrentCluster.label(m)
+                + " is abandoned; never start it again with its data:"
+                + " move its member directory away first")
+        .forEach(effects::add);
+    if (seen.etcd().running()) {
+      effects.add(
+          "the local etcd, which has no quorum, stops first; then its log is compared with"
+              + " that of other nodes, and nothing is started if theirs is more recent");
+    }
+    return effects;
+  }
+
+  private static String extent(Observation seen, DataDescriptor own) {
+    return "cluster "
+        + HexId.format(own.clusterId())
+        + " continues with this node's data alone, up to "
+        + (seen.etcd().running() ? "the end of its log" : CompetingNodes.entry(own));
+  }
+
+  private static String mayBeFresher(NodeInfo peer) {
+    return peer.name()
+        + ", unreachable now, last reported data ("
+        + CompetingNodes.entry(peer.data())
+        + ") that may be more recent; writes that only it has are lost";
+  }
+
+  /** The newest message from each address, unless a node is present there again. */
+  private List<NodeInfo> silentHolders(DataDescriptor own) throws E2dException {
+    Map<HostPort, NodeInfo> last = new LinkedHashMap<>();
+    for (NodeInfo peer : control.silent()) {
+      if (peer.data().isOf(own.clusterId()) && !wasRemoved(peer.data(), own)) {
+        last.put(peer.gossip(), peer);
+      }
+    }
+    control.present().forEach(p -> last.remove(p.gossip()));
+    last.remove(control.config().gossip());
+    return List.copyOf(last.values());
+  }
+
+  /** A member that this node has not heard of yet would have later entries than this node. */
+  private static boolean wasRemoved(DataDescriptor other, DataDescriptor own) {
+    return !own.members().isEmpty()
+        && other.index() < own.index()
+        && own.members().stream().noneMatch(member -> member.id() == other.memberId());
+  }
+}

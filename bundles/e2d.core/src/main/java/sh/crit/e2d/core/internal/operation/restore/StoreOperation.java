@@ -1,0 +1,78 @@
+package sh.crit.e2d.core.internal.operation.restore;
+
+import java.util.List;
+import java.util.Optional;
+import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.Observation;
+import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.RestoreTrace;
+import sh.crit.e2d.internal.cluster.StoreStanding;
+import sh.crit.e2d.internal.operation.PreparedOperation;
+
+/** Lets nodes go on that wait because another cluster owns their backup store. */
+public record StoreOperation(NodeControl control) {
+  /** Empty unless this node waits for that. */
+  public Optional<PreparedOperation> prepare() {
+    return control
+        .lastSeen()
+        .filter(seen ->
+            !seen.etcd().running()
+                && seen.cluster().value().isEmpty()
+                && (isHeldUp(seen) || control.waitsForOwner()))
+        .map(this::plan);
+  }
+
+  private static boolean isHeldUp(Observation seen) {
+    Fact<StoreStanding> store = seen.peers().signs().store();
+    return store
+        .value()
+        .map(s ->
+            s.verdict() == StoreStanding.Verdict.TAKEN
+                || s.verdict() == StoreStanding.Verdict.ASKING
+                || s.trace() != RestoreTrace.NONE)
+        .orElse(
+            !store.isPending()
+                && seen.etcd().data().value().filter(DataDescriptor::isAbsent).isPresent());
+  }
+
+  private PreparedOperation plan(Observation seen) {
+    String owner =
+        seen.peers()
+            .signs()
+            .store()
+            .value()
+            .map(StoreStanding::owner)
+            .filter(name -> !name.isEmpty())
+            .orElse("its current owner");
+    List<String> effects =
+        List.of(
+            control.config().backupUrl() + " is taken from " + owner,
+            "this command does not stop that cluster; if it is still"
+                + " running, both clusters will accept writes (split brain)",
+            seen.etcd()
+                .data()
+                .value()
+                .filter(DataDescriptor::isIntact)
+                .map(data ->
+                    "cluster "
+                        + HexId.format(data.clusterId())
+                        + " starts with the data here, which lacks what was written to the other"
+                        + " one; the other cluster's backups stay in the history")
+                .orElse(
+                    "the nodes here continue their restore; if they are a standby, they remain one"));
+    return new PreparedOperation(
+        effects.toString(),
+        effects,
+        () -> {
+          control.takeStore();
+          return List.of(
+              control.lacksData()
+                  ? "this node continues, and the others follow within 10 s; if the"
+                      + " store is read-only, repeat the command on each of them"
+                  : "this node continues, and the others follow within 10 s");
+        },
+        true);
+  }
+}

@@ -1,0 +1,29 @@
+package sh.crit.e2d.internal.operation;
+
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+
+/**
+ * An operation that was checked and may be carried out.
+ *
+ * @param basis all facts that the plan depends on; other facts make another plan
+ * @param effects what the operation does, the most serious first
+ * @param action carries it out
+ * @param grave whether it needs the operator's confirmation although operations of its kind do not
+ */
+public record PreparedOperation(String basis, List<String> effects, Action action, boolean grave) {
+  public PreparedOperation {
+    effects = List.copyOf(effects);
+  }
+
+  /** An operation that needs a confirmation only if its kind does. */
+  public static PreparedOperation of(String basis, List<String> effects, Action action) {
+    return new PreparedOperation(basis, effects, action, false);
+  }
+
+  /** The action of an operation. */
+  public interface Action {
+    /** Carries out the operation and describes what was done. */
+    List<String> run() throws E2dException;
+  }
+}

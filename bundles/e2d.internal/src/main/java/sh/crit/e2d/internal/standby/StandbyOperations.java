@@ -1,0 +1,17 @@
+package sh.crit.e2d.internal.standby;
+
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.operation.PreparedOperation;
+
+/** Plans the operations that change a cluster's role. */
+public interface StandbyOperations {
+
+  /** Plans a takeover; with force it does not wait for the other cluster or its store. */
+  PreparedOperation takeover(boolean force) throws E2dException;
+
+  /** Plans to follow a store; for an empty URL that of the cluster's successor or primary. */
+  PreparedOperation follow(String url) throws E2dException;
+
+  /** Whether this node has the data of a standby; never blocks. */
+  boolean isStandby();
+}
