@@ -56,7 +56,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
       case BOOTSTRAP -> new Bootstrap();
       case RECOVER -> new Recover(subject);
       case RESTORE -> new Restore(subject);
-      case TAKEOVER -> new Takeover(subject.equals(FORCE));
+      case TAKEOVER -> new Failover(subject.equals(FORCE));
       case FOLLOW -> new Follow(named);
       case UNDELETE -> Undelete.of(subject);
       case FORGET -> new Forget(named.map(ids -> List.of(ids.split(" ", -1))).orElse(List.of()));
@@ -285,7 +285,7 @@ public record Operation(Kind kind, String subject, String confirmation, boolean 
   }
 
   /** Makes this cluster the primary; with force, without waiting for the other one. */
-  public record Takeover(boolean force) implements Intent {
+  public record Failover(boolean force) implements Intent {
     @Override
     public Operation operation() {
       return Operation.of(Kind.TAKEOVER, force ? FORCE : "", "");

@@ -27,7 +27,7 @@ public interface StandbyControl extends StandbyOperations, AutoCloseable {
   /** The cluster's part beside a standby; empty if it has none and is none. */
   Optional<StandbyView> view();
 
-  /** Starts to follow the primary, or to watch for a takeover. */
+  /** Starts to follow the primary, or to watch for a failover. */
   void start();
 
   /** Ends that work; etcd keeps running. */

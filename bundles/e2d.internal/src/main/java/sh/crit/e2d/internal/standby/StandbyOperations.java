@@ -6,8 +6,8 @@ import sh.crit.e2d.internal.operation.PreparedOperation;
 /** Plans the operations that change a cluster's role. */
 public interface StandbyOperations {
 
-  /** Plans a takeover; with force it does not wait for the other cluster or its store. */
-  PreparedOperation takeover(boolean force) throws E2dException;
+  /** Plans a failover; with force it does not wait for the other cluster or its store. */
+  PreparedOperation failover(boolean force) throws E2dException;
 
   /** Plans to follow a store; for an empty URL that of the cluster's successor or primary. */
   PreparedOperation follow(String url) throws E2dException;

@@ -33,8 +33,8 @@ class OperationTest {
     assertMeans(Kind.DEFRAG, "all", new Operation.Defrag(true));
     assertMeans(Kind.RECOVER, "n1", new Operation.Recover("n1"));
     assertMeans(Kind.RESTORE, "4@12", new Operation.Restore("4@12"));
-    assertMeans(Kind.TAKEOVER, "", new Operation.Takeover(false));
-    assertMeans(Kind.TAKEOVER, "force", new Operation.Takeover(true));
+    assertMeans(Kind.TAKEOVER, "", new Operation.Failover(false));
+    assertMeans(Kind.TAKEOVER, "force", new Operation.Failover(true));
     assertMeans(
         Kind.UNDELETE,
         "--prefix=/a%20--all%2520\n --at=10m --overwrite",

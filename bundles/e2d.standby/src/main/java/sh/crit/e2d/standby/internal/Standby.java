@@ -26,8 +26,8 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
+import sh.crit.e2d.standby.internal.takeover.FailoverOperation;
 import sh.crit.e2d.standby.internal.takeover.TakeBackOperation;
-import sh.crit.e2d.standby.internal.takeover.TakeoverOperation;
 
 /**
  * A node's part in standbys: two loops, the operations, and what is decided before etcd starts. It
@@ -194,7 +194,7 @@ final class Standby {
   }
 
   /** Plans {@link Order.Kind#TAKEOVER}. */
-  PreparedOperation takeover(boolean force) throws E2dException {
+  PreparedOperation failover(boolean force) throws E2dException {
     if (node.ownStore().isEmpty() && !parts.memory().get().standby()) {
       throw StandbyParts.refused("this cluster is not a standby");
     }
@@ -204,7 +204,7 @@ final class Standby {
     State state = stateWithQuorum();
     Optional<ClusterRole> role = ClusterRole.of(state);
     if (role.filter(ClusterRole::isStandby).isPresent()) {
-      return new TakeoverOperation(parts, following.lag(), state, role.get(), force).prepare();
+      return new FailoverOperation(parts, following.lag(), state, role.get(), force).prepare();
     }
     if (role.isPresent() ? !role.get().isPrimary() : parts.memory().get().standby()) {
       throw StandbyParts.refused(

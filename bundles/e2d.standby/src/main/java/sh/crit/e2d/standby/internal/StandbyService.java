@@ -138,8 +138,8 @@ final class StandbyService implements StandbyControl {
   }
 
   @Override
-  public PreparedOperation takeover(boolean force) throws E2dException {
-    return standby.takeover(force);
+  public PreparedOperation failover(boolean force) throws E2dException {
+    return standby.failover(force);
   }
 
   @Override

@@ -1,5 +1,5 @@
 /**
- * Standby clusters: following a primary through its store, takeover, and the way back.
+ * Standby clusters: following a primary through its store, failover, and the way back.
  *
  * <p><b>One record decides who takes writes:</b> the {@code Succession} in the primary's store,
  * which is only written conditionally. A standby that takes over writes its name there first, so

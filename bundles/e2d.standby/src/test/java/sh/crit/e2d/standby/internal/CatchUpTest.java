@@ -73,7 +73,7 @@ class CatchUpTest {
 
   private void takeOver(boolean force) throws E2dException {
     Set<String> written = Set.copyOf(primary.store.newest().orElseThrow().keys().keySet());
-    List<String> done = node.standby().takeover(force).action().run();
+    List<String> done = node.standby().failover(force).action().run();
     assertTrue(standby.takesWrites(), done.toString());
     assertTrue(standby.etcd.keys.keySet().containsAll(written));
   }
@@ -167,7 +167,7 @@ class CatchUpTest {
   }
 
   @Test
-  void doesNotInterruptATakeover() throws E2dException {
+  void doesNotInterruptAFailover() throws E2dException {
     world.pass(5000);
     takeOver(true);
     assertSame(first, standby.etcd);
@@ -175,7 +175,7 @@ class CatchUpTest {
   }
 
   @Test
-  void yieldsToATakeoverThatBeginsMeanwhile() {
+  void yieldsToAFailoverThatBeginsMeanwhile() {
     whileVerifying(() -> takeOver(true));
     world.pass(60_000);
     assertEquals(1, attempts);

@@ -92,7 +92,7 @@ class RecoveredPrimaryTest {
     recover();
     primary.machines.forEach(machine -> machine.power(false));
 
-    List<String> done = node.standby().takeover(true).action().run();
+    List<String> done = node.standby().failover(true).action().run();
 
     assertTrue(standby.takesWrites(), done.toString());
     assertTrue(!written.isEmpty() && standby.etcd.keys.keySet().containsAll(written));

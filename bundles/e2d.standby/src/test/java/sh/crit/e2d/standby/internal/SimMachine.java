@@ -106,10 +106,10 @@ final class SimMachine {
     }
   }
 
-  PreparedOperation planTakeover(boolean force) throws E2dException {
+  PreparedOperation planFailover(boolean force) throws E2dException {
     planning = true;
     try {
-      return standby.takeover(force);
+      return standby.failover(force);
     } finally {
       planning = false;
     }

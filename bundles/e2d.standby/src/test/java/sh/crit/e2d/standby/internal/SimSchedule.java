@@ -91,7 +91,7 @@ final class SimSchedule {
     checkTheEnd();
   }
 
-  /** Some schedules begin with a takeover before the first heartbeat, or from a lost primary. */
+  /** Some schedules begin with a failover before the first heartbeat, or from a lost primary. */
   private void begin(SimRegion primary, SimRegion standby) {
     boolean early = random.nextInt(3) == 0;
     world.pass(early ? random.nextInt(1000, 4000) : 15_000);
@@ -218,7 +218,7 @@ final class SimSchedule {
     Optional<ClusterRole> standby = etcd.role().filter(ClusterRole::isStandby);
     boolean full = standby.isPresent() && etcd.full;
     long begun = world.millis();
-    PreparedOperation plan = node.planTakeover(force);
+    PreparedOperation plan = node.planFailover(force);
     // The answer of etcd is older than the plan, if that took any time.
     world.require(!full || world.millis() > begun, "a full standby plans to take writes");
     String loss = plan.effects().get(0);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two or three regions under faults and orders: never two clusters that take writes once a takeover
+ * Two or three regions under faults and orders: never two clusters that take writes once a failover
  * was seen, and nothing lost that no plan has named.
  */
 class StandbySimTest {

@@ -38,7 +38,7 @@ import sh.crit.e2d.testkit.room.Seats;
 
 /**
  * Two clusters of three with a real S3 server between them: following under load, a planned
- * takeover, and the way back. {@code itests/benchmarks/standby} runs it with more load, and prints
+ * failover, and the way back. {@code itests/benchmarks/standby} runs it with more load, and prints
  * its figures.
  */
 @Tag("long")

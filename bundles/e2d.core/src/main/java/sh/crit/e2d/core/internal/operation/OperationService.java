@@ -161,9 +161,9 @@ public final class OperationService {
     return adoption.isPresent() ? adoption.get() : node.resume();
   }
 
-  private PreparedOperation takeover(Operation.Takeover operation) throws E2dException {
+  private PreparedOperation failover(Operation.Failover operation) throws E2dException {
     Optional<PreparedOperation> ofStore = store.prepare();
-    return ofStore.isPresent() ? ofStore.get() : standby().takeover(operation.force());
+    return ofStore.isPresent() ? ofStore.get() : standby().failover(operation.force());
   }
 
   private PreparedOperation restore(Operation.Restore operation) throws E2dException {
@@ -255,7 +255,7 @@ public final class OperationService {
       case REMOVE -> members.remove((Operation.Remove) intent);
       case MOVE_LEADER -> members.moveLeader((Operation.MoveLeader) intent);
       case RESTORE -> restore((Operation.Restore) intent);
-      case TAKEOVER -> etcd.ifStartable(takeover((Operation.Takeover) intent));
+      case TAKEOVER -> etcd.ifStartable(failover((Operation.Failover) intent));
       case FOLLOW -> standby().follow(((Operation.Follow) intent).url().orElse(""));
       case RESTART -> etcd.restart((Operation.Restart) intent);
       case UPGRADE -> etcd.upgrade((Operation.Upgrade) intent, operation.withoutBackup(), progress);

@@ -34,7 +34,7 @@ import sh.crit.e2d.internal.snapshot.StoredHistory.Stretch;
  *
  * <p>The history from before a restore appears once the restored cluster has made a backup. It is
  * left out if its revisions were used again, and so is a cluster that only shares the store. A
- * standby reads its primary's store, and shows the primary's revisions. After a takeover it reads
+ * standby reads its primary's store, and shows the primary's revisions. After a failover it reads
  * only its own file and store.
  */
 final class PastSources implements AutoCloseable {

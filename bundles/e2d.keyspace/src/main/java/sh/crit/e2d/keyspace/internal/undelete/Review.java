@@ -31,7 +31,7 @@ final class Review {
   private final Survey survey;
   private final Relations relations;
   private final Replacements replacements = new Replacements();
-  private final Takeovers takeovers = new Takeovers();
+  private final Failovers failovers = new Failovers();
   private final ReturningKinds kinds = new ReturningKinds();
   private final Clashes clashes = new Clashes();
   private final Warnings warnings = new Warnings();
@@ -94,7 +94,7 @@ final class Review {
 
   private void gather(KeyState.Key key, ApiObject object, ObjectState written) throws E2dException {
     relations.add(object);
-    takeovers.add(object);
+    failovers.add(object);
     Optional<KeyState.Key> replacing = written.state().find(key.name());
     if (replacing.isPresent()) {
       // A file of replaced values does not know when its keys were created.
@@ -138,7 +138,7 @@ final class Review {
   private void spare(KeyState.Key key, ApiObject object, ObjectState present, ObjectState written)
       throws E2dException {
     replacements.spare(object, key.modified(), written.state().find(key.name()).isPresent());
-    Takeovers.spare(object, written);
+    Failovers.spare(object, written);
     if (Storage.isClaim(object.id())) {
       replacements.spareClaim(object, relations, present);
     }
@@ -188,7 +188,7 @@ final class Review {
       return;
     }
     now.ifPresent(seen -> guard.remember(place, seen));
-    takeovers.check(object, doom.isPresent(), later.objects());
+    failovers.check(object, doom.isPresent(), later.objects());
     clashes.check(object);
     encryption.add(object);
     warnings.add(object, doom);

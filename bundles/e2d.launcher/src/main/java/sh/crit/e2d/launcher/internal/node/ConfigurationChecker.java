@@ -37,7 +37,7 @@ public interface ConfigurationChecker {
     /** The client address of etcd; empty if it uses TLS, or serves only gRPC. */
     Optional<InetSocketAddress> plainClient();
 
-    /** Whether etcd may have to wait for the store: for a backup, or to learn of a takeover. */
+    /** Whether etcd may have to wait for the store: for a backup, or to learn of a failover. */
     boolean needsBackups();
 
     /** One of the node's own names that does not resolve now, if there is one. */

@@ -30,7 +30,7 @@ import sh.crit.e2d.spi.storage.Upload;
  * whereas they would not notice that the last changes, or a note about changed users, are missing.
  */
 final class RescueTarget {
-  /** Not empty, because an empty record of a takeover means that there was none. */
+  /** Not empty, because an empty record of a failover means that there was none. */
   static final int PLACEHOLDER_BYTES = 1;
 
   private final Catalog catalog;

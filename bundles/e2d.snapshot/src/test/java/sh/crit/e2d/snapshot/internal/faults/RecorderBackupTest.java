@@ -257,7 +257,7 @@ class RecorderBackupTest {
   }
 
   @Test
-  void changesThatAreLateAreMissingForATakeover() throws Exception {
+  void changesThatAreLateAreMissingForAFailover() throws Exception {
     long stored = overtaken();
     ChainTail tail = tail();
     assertEquals(Optional.empty(), tail.after(stored, true));

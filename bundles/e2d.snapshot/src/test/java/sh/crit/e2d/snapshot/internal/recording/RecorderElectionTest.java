@@ -27,7 +27,7 @@ class RecorderElectionTest {
   private static final Duration TURN = Duration.ofSeconds(10);
 
   /** What the manual promises. */
-  private static final Duration TAKEOVER = Duration.ofSeconds(45);
+  private static final Duration FAILOVER = Duration.ofSeconds(45);
 
   private static final Duration LONG = Duration.ofMinutes(3);
 
@@ -92,7 +92,7 @@ class RecorderElectionTest {
   @Test
   void aRecorderWithoutAMemberIsRelievedForGood() {
     first.bench().etcd.down = true;
-    assertEquals(List.of("b"), recordersAfter(TAKEOVER));
+    assertEquals(List.of("b"), recordersAfter(FAILOVER));
     first.bench().etcd.down = false;
     assertOnlyRecorderThroughout("b");
   }
@@ -103,7 +103,7 @@ class RecorderElectionTest {
   void aRecorderWhoseMemberIsCutOffIsRelieved(long leader) {
     first.bench().etcd.quorum = false;
     first.bench().etcd.leaderId = leader;
-    assertEquals(List.of("b"), recordersAfter(TAKEOVER));
+    assertEquals(List.of("b"), recordersAfter(FAILOVER));
     assertOnlyRecorderThroughout("b");
   }
 
@@ -111,7 +111,7 @@ class RecorderElectionTest {
   void aCompanionWhoseMemberIsCutOffLeavesTheClaimToAnother() {
     all.get(1).bench().etcd.quorum = false;
     first.bench().etcd.down = true;
-    assertEquals(List.of("c"), recordersAfter(TAKEOVER));
+    assertEquals(List.of("c"), recordersAfter(FAILOVER));
   }
 
   @Test
@@ -126,7 +126,7 @@ class RecorderElectionTest {
   void aRecorderWithoutItsStoreIsRelievedAndFindsOutLater() {
     first.bench().faults.failsAt = 0;
     first.bench().faults.forGood = true;
-    assertEquals(List.of("a", "b"), recordersAfter(TAKEOVER));
+    assertEquals(List.of("a", "b"), recordersAfter(FAILOVER));
     first.bench().faults.forGood = false;
     assertEquals(List.of("b"), recordersAfter(TURN));
   }

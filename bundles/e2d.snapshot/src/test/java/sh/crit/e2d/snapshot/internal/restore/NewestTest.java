@@ -313,7 +313,7 @@ class NewestTest {
 
   /** According to its clock, the former cluster made its last backup after the restore. */
   @Test
-  void aClockThatWasAheadPreventsNoTakeover() throws Exception {
+  void aClockThatWasAheadPreventsNoFailover() throws Exception {
     Bench bench = new Bench(dir);
     bench.timing.set(Duration.ofDays(700));
     BackupView last = bench.backup(bench.node(), 100);

@@ -19,8 +19,8 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * quicker than applying the changes. A restore interrupts the standby's readers, so in any doubt
  * the changes are applied. One thread at a time, except for {@link #rest}.
  *
- * <p>There is no restore after an unplanned takeover was confirmed, or while a member is missing or
- * paused, or a node has no room. A planned takeover that still waits for the standby ends without a
+ * <p>There is no restore after an unplanned failover was confirmed, or while a member is missing or
+ * paused, or a node has no room. A planned failover that still waits for the standby ends without a
  * change when the members stop.
  *
  * <p>A standby restores itself at most once an hour, and only while it hears its primary, because

@@ -58,7 +58,7 @@ public final class FollowedBackups implements Backups {
 
   /**
    * The store that a cluster follows which begins now; empty if it is no standby. Its own record
-   * outranks the configuration, which a takeover and the way back leave as it is. A standby whose
+   * outranks the configuration, which a failover and the way back leave as it is. A standby whose
    * configuration has lost the key must not come back as a second primary.
    */
   public static Optional<String> source(StandbyParts parts) throws E2dException {

@@ -179,7 +179,7 @@ public final class StandbyDuties {
     return heartbeat.revision() != position;
   }
 
-  /** Nothing moves between two chunks of the primary, unless a takeover has asked for the last. */
+  /** Nothing moves between two chunks of the primary, unless a failover has asked for the last. */
   private boolean isStalled() {
     Duration between = LOOK.multipliedBy(2).plusMillis(heartbeat.deltaMillis());
     return node.isOver(levelNanos, STALLED) && (request != 0 || node.isOver(levelNanos, between));
@@ -208,7 +208,7 @@ public final class StandbyDuties {
     lag.observe(state, role, Optional.of(record));
   }
 
-  /** Goes on with a takeover that a node of this cluster has begun. */
+  /** Goes on with a failover that a node of this cluster has begun. */
   private void handOver(State state, ClusterRole role, StandbyStore.Read from) throws E2dException {
     Succession record = from.record();
     Promotion promotion = new Promotion(parts);

@@ -35,7 +35,7 @@ final class FormerPrimary {
   private final StandbyParts parts;
   private long lookedNanos;
 
-  /** The serial with which this node has written the record again, after that takeover. */
+  /** The serial with which this node has written the record again, after that failover. */
   private long rewritten;
 
   private long rewrittenFor;
@@ -85,39 +85,39 @@ final class FormerPrimary {
 
   private void tell(State state, ClusterRole role, StandbyStore store, boolean recent)
       throws E2dException {
-    ClusterRole.Takeover takeover = role.takeover();
+    ClusterRole.Failover failover = role.takeover();
     StandbyStore.Read read = store.read(role.source());
     Succession record = read.record();
     boolean mine = record.isBy(state.clusterId());
     boolean open = record.stage() == Stage.PRIMARY || record.stage() == Stage.REQUESTED;
-    if (record.withdrawn().contains(takeover.id()) && !mine) {
+    if (record.withdrawn().contains(failover.id()) && !mine) {
       yieldTo(role, role.source(), record.owner());
     } else if (!open && !mine && !record.cluster().isEmpty()) {
-      if (record.serial() >= role.sourceSerial() && (recent || !takeover.confirmed())) {
+      if (record.serial() >= role.sourceSerial() && (recent || !failover.confirmed())) {
         yieldTo(role, record.successor(), record.cluster());
       }
-    } else if (takeover.confirmed()) {
+    } else if (failover.confirmed()) {
       LOG.trace("the old primary has stopped");
     } else if (open
-        || (record.stage() == Stage.SUCCEEDED && record.revision() < takeover.revision())) {
+        || (record.stage() == Stage.SUCCEEDED && record.revision() < failover.revision())) {
       Succession next =
-          record.at(Stage.SUCCEEDED, takeover.id(), parts.node().ownStore(), role.cluster());
-      store.replace(read, next.upTo(takeover.revision(), takeover.leaseSeconds() == 0));
-    } else if (hasStopped(read, takeover, store)) {
-      parts.set(state, role.with(takeover.asConfirmed()));
+          record.at(Stage.SUCCEEDED, failover.id(), parts.node().ownStore(), role.cluster());
+      store.replace(read, next.upTo(failover.revision(), failover.leaseSeconds() == 0));
+    } else if (hasStopped(read, failover, store)) {
+      parts.set(state, role.with(failover.asConfirmed()));
     }
   }
 
-  /** A store may give an old answer, so only what belongs to this takeover or came later counts. */
+  /** A store may give an old answer, so only what belongs to this failover or came later counts. */
   private boolean hasStopped(
-      StandbyStore.Read read, ClusterRole.Takeover takeover, StandbyStore store)
+      StandbyStore.Read read, ClusterRole.Failover failover, StandbyStore store)
       throws E2dException {
     Succession record = read.record();
     boolean following = record.stage() == Stage.FOLLOWING;
-    if (record.id() != takeover.id()) {
-      if (rewrittenFor != takeover.id()) {
+    if (record.id() != failover.id()) {
+      if (rewrittenFor != failover.id()) {
         rewritten = store.replace(read, record).serial();
-        rewrittenFor = takeover.id();
+        rewrittenFor = failover.id();
       }
       if (following ? record.serial() <= rewritten : record.serial() < rewritten) {
         return false;

@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.snapshot.Replication;
  * @param divergence why no more changes are applied; null while they are
  * @param restoring when a restore in place of this standby began, in milliseconds since 1970; 0 for
  *     none
- * @param drainsTo the revision up to which a takeover applies the changes, so that no {@link
+ * @param drainsTo the revision up to which a failover applies the changes, so that no {@link
  *     CatchUp} may begin before it; 0 for none
  * @param takeover null for a standby
  * @param users how its users and roles compare with those of its primary
@@ -39,7 +39,7 @@ public record ClusterRole(
     Divergence divergence,
     long restoring,
     long drainsTo,
-    Takeover takeover,
+    Failover takeover,
     Users users) {
 
   public ClusterRole {
@@ -64,24 +64,24 @@ public record ClusterRole(
   public record Divergence(String what, boolean written) {}
 
   /**
-   * A takeover by this cluster.
+   * A failover by this cluster.
    *
-   * @param leaseSeconds leases of at most this time have run out; 0 after a planned takeover
+   * @param leaseSeconds leases of at most this time have run out; 0 after a planned failover
    * @param millis when it began, since 1970
    * @param revision the last one of the source that this cluster has; 0 if it is not known
    * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
    *     clients are let in
    * @param confirmed whether the former primary has said that it takes no writes
    */
-  public record Takeover(
+  public record Failover(
       long id, long leaseSeconds, long millis, long revision, long ownRevision, boolean confirmed) {
 
-    Takeover completed(long last, long own) {
-      return new Takeover(id, leaseSeconds, millis, last, own, confirmed);
+    Failover completed(long last, long own) {
+      return new Failover(id, leaseSeconds, millis, last, own, confirmed);
     }
 
-    public Takeover asConfirmed() {
-      return new Takeover(id, leaseSeconds, millis, revision, ownRevision, true);
+    public Failover asConfirmed() {
+      return new Failover(id, leaseSeconds, millis, revision, ownRevision, true);
     }
   }
 
@@ -138,7 +138,7 @@ public record ClusterRole(
     return takeover != null && takeover.ownRevision() != 0;
   }
 
-  public ClusterRole with(Takeover next) {
+  public ClusterRole with(Failover next) {
     return new ClusterRole(
         cluster, source, history, sourceTerm, sourceSerial, supersedes, null, 0, 0, next, users);
   }

@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.HexId;
  * @param cluster its ID
  * @param millis when it had that revision, since 1970, by its own clock
  * @param deltaMillis how soon it stores changes; 0 for never
- * @param fence the takeover for which it has stopped at that revision; 0 while it takes writes
+ * @param fence the failover for which it has stopped at that revision; 0 while it takes writes
  */
 public record Heartbeat(String cluster, long revision, long millis, long deltaMillis, long fence) {
 

@@ -27,7 +27,7 @@ public record Promotion(StandbyParts parts) {
   /**
    * Ends the applying of changes for good, unless another node has done so.
    *
-   * @param age zero after a planned takeover
+   * @param age zero after a planned failover
    */
   public void begin(State state, ClusterRole role, long id, Duration age) throws E2dException {
     parts.restores().requireNoRestore(role);
@@ -35,7 +35,7 @@ public record Promotion(StandbyParts parts) {
     if (parts.set(
         state,
         role.superseding(ownId(role))
-            .with(new ClusterRole.Takeover(id, age.toSeconds(), now, 0, 0, false)))) {
+            .with(new ClusterRole.Failover(id, age.toSeconds(), now, 0, 0, false)))) {
       State begun = parts.state();
       Optional<ClusterRole> next = ClusterRole.of(begun).filter(r -> !r.isPrimary());
       if (next.isPresent()) {
@@ -57,14 +57,14 @@ public record Promotion(StandbyParts parts) {
 
   /** Ends the leases that have run out, before any client is let in. */
   public void complete(State state, ClusterRole role) throws E2dException {
-    ClusterRole.Takeover takeover = role.takeover();
-    if (takeover.leaseSeconds() > 0) {
-      Duration age = Duration.ofSeconds(takeover.leaseSeconds());
+    ClusterRole.Failover failover = role.takeover();
+    if (failover.leaseSeconds() > 0) {
+      Duration age = Duration.ofSeconds(failover.leaseSeconds());
       parts.etcd().expireLeases(parts.node().clientUrl(), state, age);
       parts.etcd().releaseLocks(parts.node().clientUrl(), state, lastSessions(role));
     }
     long last = state.position().revision();
-    if (parts.set(state, role.with(takeover.completed(last, parts.state().revision())))) {
+    if (parts.set(state, role.with(failover.completed(last, parts.state().revision())))) {
       LOG.info("this cluster has taken over from {} at its revision {}", role.source(), last);
       parts.node().wake();
     }

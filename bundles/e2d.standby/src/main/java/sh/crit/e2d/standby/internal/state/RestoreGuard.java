@@ -7,7 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 
-/** Keeps a takeover and a restore of the same standby from running at the same time. */
+/** Keeps a failover and a restore of the same standby from running at the same time. */
 public record RestoreGuard(StandbyParts parts) {
   /** By then a restore has stopped all etcds, or was withdrawn. */
   private static final Duration RESTORE = Duration.ofSeconds(90);
@@ -32,7 +32,7 @@ public record RestoreGuard(StandbyParts parts) {
   }
 
   /**
-   * Makes sure that no takeover has begun since the role was read, or begins before a restore has
+   * Makes sure that no failover has begun since the role was read, or begins before a restore has
    * stopped all etcds.
    */
   public List<String> reserve(State read) throws E2dException {

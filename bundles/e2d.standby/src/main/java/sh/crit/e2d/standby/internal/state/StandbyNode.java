@@ -52,7 +52,7 @@ public interface StandbyNode {
   /** The bytes that are free on the disk of the data directory. */
   long freeBytes();
 
-  /** A random ID for a takeover. */
+  /** A random ID for a failover. */
   long newId();
 
   long nanos();

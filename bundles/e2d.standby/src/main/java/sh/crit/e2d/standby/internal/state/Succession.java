@@ -12,11 +12,11 @@ import sh.crit.e2d.internal.cluster.HexId;
 /**
  * The record in a cluster's store that says whether it may take writes.
  *
- * <p>If a takeover is forced on two standbys, the one that reaches the former primary's store later
+ * <p>If a failover is forced on two standbys, the one that reaches the former primary's store later
  * is fenced.
  *
  * @param serial grows with each write
- * @param id of the takeover, and of the fence that it causes; 0 for none
+ * @param id of the failover, and of the fence that it causes; 0 for none
  * @param successor the store of the cluster that takes over, or is followed
  * @param cluster the ID of that cluster; empty if it is not known
  * @param revision the last one of this cluster that the successor has; 0 if it is not known
@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.cluster.HexId;
  *     value is answered with a heartbeat
  * @param follower the store of that standby; empty if it is not known
  * @param owner the ID of this store's cluster if that has taken over; otherwise empty
- * @param withdrawn the IDs of the last takeovers that count no more
+ * @param withdrawn the IDs of the last failovers that count no more
  */
 public record Succession(
     long serial,
@@ -95,7 +95,7 @@ public record Succession(
     return stage != Stage.PRIMARY && cluster.equals(HexId.format(clusterId));
   }
 
-  /** The next stage. A former takeover with another ID is withdrawn by it. */
+  /** The next stage. A former failover with another ID is withdrawn by it. */
   public Succession at(Stage next, long nextId, String store, String byCluster) {
     List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
     String standby = next == Stage.FOLLOWING ? "" : follower;

@@ -15,7 +15,7 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 
 /**
- * What the order for a planned takeover waits for: first for the standby to catch up while the
+ * What the order for a planned failover waits for: first for the standby to catch up while the
  * primary takes writes, then for the last changes. The loops of the nodes do the work.
  *
  * <p>Once the primary has stopped, the standby has 20 seconds to apply the last changes, or up to a

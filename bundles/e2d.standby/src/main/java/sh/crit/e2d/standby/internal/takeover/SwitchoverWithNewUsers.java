@@ -30,12 +30,12 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole fo
   public List<String> run() throws E2dException {
     beginRestore();
     State state = awaitNewCluster();
-    TakeoverPlan plan =
-        new TakeoverOperation(parts, lag, state, ClusterRole.of(state).orElseThrow(), false).plan();
+    FailoverPlan plan =
+        new FailoverOperation(parts, lag, state, ClusterRole.of(state).orElseThrow(), false).plan();
     if (!plan.isPlanned()) {
       throw stillStandby("the primary no longer answers");
     }
-    return new TakeoverRun(parts, lag, plan).run();
+    return new FailoverRun(parts, lag, plan).run();
   }
 
   /** Returns when this node or the leader's has begun the restore. */

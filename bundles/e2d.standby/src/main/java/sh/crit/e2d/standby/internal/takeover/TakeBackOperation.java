@@ -88,7 +88,7 @@ public final class TakeBackOperation {
     }
     if (!force && !doubts.isEmpty()) {
       throw StandbyParts.refused(
-          doubts.get(0) + "; " + TakeoverOperation.FORCE + " proceeds anyway");
+          doubts.get(0) + "; " + FailoverOperation.FORCE + " proceeds anyway");
     }
   }
 
@@ -130,13 +130,13 @@ public final class TakeBackOperation {
       Succession next = own.get().record().asPrimary(role.cluster(), ids).followedAt(node.now());
       parts.memory().see(store.replace(own.get(), next));
     }
-    ClusterRole.Takeover takeover =
-        new ClusterRole.Takeover(node.newId(), 0, node.now().toEpochMilli(), 0, shared, false);
-    for (int attempt = 1; !set(role.with(takeover), attempt == ATTEMPTS); attempt++) {
+    ClusterRole.Failover failover =
+        new ClusterRole.Failover(node.newId(), 0, node.now().toEpochMilli(), 0, shared, false);
+    for (int attempt = 1; !set(role.with(failover), attempt == ATTEMPTS); attempt++) {
       node.pause(100);
     }
     node.wake();
-    return TakeoverRun.outcome(parts);
+    return FailoverRun.outcome(parts);
   }
 
   private boolean set(ClusterRole role, boolean last) throws E2dException {

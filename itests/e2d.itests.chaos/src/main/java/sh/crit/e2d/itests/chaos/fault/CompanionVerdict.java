@@ -16,7 +16,7 @@ import sh.crit.e2d.itests.harness.Waits;
 /** What companions have to do. Each method throws an IllegalStateException if they do not. */
 public record CompanionVerdict(Stage stage) {
   /** The manual promises another recorder within about 45 seconds. */
-  private static final int TAKEOVER_SECONDS = 60;
+  private static final int FAILOVER_SECONDS = 60;
 
   /** An owner warns of another cluster for 90 seconds after that has gone. */
   private static final int SETTLED_SECONDS = 120;
@@ -65,7 +65,7 @@ public record CompanionVerdict(Stage stage) {
     try {
       Waits.within(ELECTION, member.endpoint()::serves);
       awaitStored(
-          TAKEOVER_SECONDS,
+          FAILOVER_SECONDS,
           asked,
           member.endpoint().put("during", "a fault", ELECTION).getHeader().getRevision());
     } catch (StatusRuntimeException e) {
@@ -77,7 +77,7 @@ public record CompanionVerdict(Stage stage) {
   ChaosNode awaitRecorder() {
     List<ChaosNode> recorders = new ArrayList<>();
     await(
-        TAKEOVER_SECONDS,
+        FAILOVER_SECONDS,
         "exactly one companion records",
         () -> {
           recorders.clear();

@@ -53,13 +53,13 @@ public final class OwnerPoller {
 
   private OptionalLong startedNanos = OptionalLong.empty();
 
-  /** Whether a takeover overrides the store, until the cluster serves. */
+  /** Whether a failover overrides the store, until the cluster serves. */
   private boolean ordered;
 
-  /** The takeover that this node has received itself. The other members repeat it once. */
-  private String ownTakeover = "";
+  /** The failover that this node has received itself. The other members repeat it once. */
+  private String ownFailover = "";
 
-  private String repeatedTakeover = "";
+  private String repeatedFailover = "";
   private boolean saving;
 
   /** A file that could not be saved gets another try with each answer. */
@@ -90,12 +90,12 @@ public final class OwnerPoller {
 
   private void forget() {
     turns.forget();
-    endTakeover();
+    endFailover();
   }
 
-  private void endTakeover() {
+  private void endFailover() {
     ordered = false;
-    ownTakeover = "";
+    ownFailover = "";
   }
 
   /** Returns who owns the store, for a node with this data. */
@@ -146,7 +146,7 @@ public final class OwnerPoller {
     boolean owned = turns.is(Verdict.OWNER);
     Optional<StoreStanding> answer = turns.takeAnswer();
     if (owned && turns.is(Verdict.TAKEN)) {
-      endTakeover();
+      endFailover();
     }
     saveDue |= answer.isPresent();
     if (answer.isPresent() && !ordered) {
@@ -166,7 +166,7 @@ public final class OwnerPoller {
         parts.fingerprint(),
         known.state(turns.current().value()),
         known.saved().replacedBy(),
-        ownTakeover);
+        ownFailover);
   }
 
   /** Notes what a round has shown, and takes a turn if one is due. */
@@ -184,7 +184,7 @@ public final class OwnerPoller {
       noteStart(config, at, nodes);
       noteMembers(config, nodes);
       turns.poll(new Claimants(config, at, parts, nodes), known);
-      repeatTakeover(nodes);
+      repeatFailover(nodes);
     }
     save();
   }
@@ -271,7 +271,7 @@ public final class OwnerPoller {
       known = known.among(nodes, standing);
     }
     if (nodes.quorum().isPresent()) {
-      endTakeover();
+      endFailover();
       if (standing.isPresent() && !startedFirst) {
         known = known.servingAt(parts.home(config.peerUrl()), nodes, standing.get());
       }
@@ -279,13 +279,13 @@ public final class OwnerPoller {
   }
 
   /** Each member may have a directory of its own, or no access to the store. */
-  private void repeatTakeover(MemberNodes nodes) {
+  private void repeatFailover(MemberNodes nodes) {
     if (known.isReplaced() || turns.is(Verdict.ASKING)) {
       nodes
           .told(OwnerInfo::takeover)
-          .filter(id -> !id.equals(repeatedTakeover))
+          .filter(id -> !id.equals(repeatedFailover))
           .ifPresent(id -> {
-            repeatedTakeover = id;
+            repeatedFailover = id;
             order(() -> {});
           });
     }
@@ -312,7 +312,7 @@ public final class OwnerPoller {
   /** Takes the store by a command, which counts even if the store fails. */
   public void takeOver(EngineConfig config, CompletableFuture<Void> done) {
     order(() -> {
-      ownTakeover = config.instance() + "-" + scheduler.nanos();
+      ownFailover = config.instance() + "-" + scheduler.nanos();
       done.complete(null);
     });
   }

@@ -34,7 +34,7 @@ class UndeleteOperationTest {
 
   private record Role(boolean isStandby) implements StandbyOperations {
     @Override
-    public PreparedOperation takeover(boolean force) {
+    public PreparedOperation failover(boolean force) {
       throw new AssertionError();
     }
 

@@ -38,7 +38,7 @@ public final class StandbyLeases implements EtcdStandby.Leases {
   /** A shorter lease might run out before a busy node has noticed it. */
   private static final long MIN_SECONDS = 10;
 
-  /** An unplanned takeover ends all leases up to this length, so no short one may get more. */
+  /** An unplanned failover ends all leases up to this length, so no short one may get more. */
   private static final long MAX_MIN_TTL_SECONDS = 60;
 
   /** A second more for so many leases to renew, and for so many bytes that keep etcd busy. */

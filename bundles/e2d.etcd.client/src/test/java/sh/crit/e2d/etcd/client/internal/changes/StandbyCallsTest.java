@@ -161,7 +161,7 @@ class StandbyCallsTest {
   }
 
   @Test
-  void aTakeoverFreesOnlyTheLocksThatWereReleasedInTheLostWrites() throws Exception {
+  void aFailoverFreesOnlyTheLocksThatWereReleasedInTheLostWrites() throws Exception {
     List<Revision> locks =
         List.of(revision(1, put("released", 1, 7)), revision(2, put("held", 1, 8)));
     standby.mirror(url).apply(state(), locks, Map.of(7L, 600L, 8L, 600L));
@@ -183,7 +183,7 @@ class StandbyCallsTest {
   }
 
   @Test
-  void aTakeoverMovesOtherKeysOfAnUnrenewedLease() throws Exception {
+  void aFailoverMovesOtherKeysOfAnUnrenewedLease() throws Exception {
     standby
         .mirror(url)
         .apply(state(), List.of(revision(1, put("doubtful", 1, 7))), Map.of(7L, 600L));

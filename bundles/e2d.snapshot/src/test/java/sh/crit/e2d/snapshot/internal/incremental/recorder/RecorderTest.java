@@ -84,7 +84,7 @@ class RecorderTest {
     assertEquals(now, bench.fetched(base + "@" + now.revision()));
   }
 
-  /** A planned takeover waits for the last changes of a primary that takes no more. */
+  /** A planned failover waits for the last changes of a primary that takes no more. */
   @Test
   void theLastRevisionDoesNotWaitForTheInterval() throws Exception {
     begin(false);

@@ -23,7 +23,7 @@ import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.state.ClientGate;
 
 /** A primary and a new standby in the simulator, with one kind of trouble at a time. */
-class TakeoverTest {
+class FailoverTest {
 
   private static final String NO_LOSS = "no write is lost";
 
@@ -32,7 +32,7 @@ class TakeoverTest {
   private final SimRegion standby;
   private final SimMachine node;
 
-  TakeoverTest(@TempDir Path dir) throws E2dException {
+  FailoverTest(@TempDir Path dir) throws E2dException {
     world = new SimRegions(1, dir);
     primary = new SimRegion(world, "a", "");
     primary.found();
@@ -44,7 +44,7 @@ class TakeoverTest {
   }
 
   private PreparedOperation plan(boolean force, String words) throws E2dException {
-    PreparedOperation plan = node.standby().takeover(force);
+    PreparedOperation plan = node.standby().failover(force);
     assertTrue(String.join("\n", plan.effects()).contains(words), plan.effects().toString());
     return plan;
   }
@@ -248,7 +248,7 @@ class TakeoverTest {
     primary.records = false;
 
     assertFails(
-        () -> node.standby().takeover(false).action().run(),
+        () -> node.standby().failover(false).action().run(),
         "the primary has not stored its changes");
     assertEquals(0, primary.etcd.fenced);
   }
@@ -286,7 +286,7 @@ class TakeoverTest {
     SimEtcd stuck = standby.etcd;
     stuck.indigestible = primary.etcd.revision + 1;
     world.pass(20_000);
-    assertFails(() -> node.standby().takeover(false), "this standby is not applying changes");
+    assertFails(() -> node.standby().failover(false), "this standby is not applying changes");
     world.pass(120_000);
     assertSame(stuck, standby.etcd);
     assertEquals(0, primary.etcd.fenced);
@@ -349,7 +349,7 @@ class TakeoverTest {
   }
 
   @Test
-  void aForcedTakeoverWithDoubtsOutlastsAShortFailureOfTheStore() throws E2dException {
+  void aForcedFailoverWithDoubtsOutlastsAShortFailureOfTheStore() throws E2dException {
     primary.store.cutFrom.add(standby);
     world.pass(20_000);
     primary.store.record(primary.etcd);
@@ -377,7 +377,7 @@ class TakeoverTest {
     world.pass(60_000);
 
     assertTrue(view(standby).problem().contains("database is full"), view(standby).problem());
-    assertFails(() -> node.standby().takeover(true), "database is full");
+    assertFails(() -> node.standby().failover(true), "database is full");
     assertFails(earlier.action()::run, "database is full");
     assertEquals(0, primary.etcd.fenced);
 
@@ -400,7 +400,7 @@ class TakeoverTest {
     assertFalse(standby.etcd.applied.contains(standby.etcd.revision - 1));
     assertEquals("standby, starting", view(standby).summary());
     assertTrue(view(standby).problem().contains("database is full"), view(standby).problem());
-    assertFails(() -> node.standby().takeover(false), "database is full");
+    assertFails(() -> node.standby().failover(false), "database is full");
 
     standby.etcd.ballast = 0;
     world.pass(20_000);
@@ -435,7 +435,7 @@ class TakeoverTest {
     standby.machines.get(2).power(false);
 
     assertFails(
-        () -> node.standby().takeover(true), "would not be able to accept writes (no quorum)");
+        () -> node.standby().failover(true), "would not be able to accept writes (no quorum)");
   }
 
   @Test

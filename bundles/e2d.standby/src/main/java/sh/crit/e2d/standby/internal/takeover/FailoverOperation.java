@@ -19,11 +19,11 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /** Finds out whether a standby may take over, and how. One object for each plan. */
-public final class TakeoverOperation {
+public final class FailoverOperation {
 
   static final String FORCE = "e2d takeover --force";
 
-  /** A forced takeover does not wait again for a store that has just failed. */
+  /** A forced failover does not wait again for a store that has just failed. */
   private static final Duration FAILING_STORE = Duration.ofMillis(500);
 
   private final StandbyParts parts;
@@ -33,7 +33,7 @@ public final class TakeoverOperation {
   private final ClusterRole role;
   private final boolean force;
 
-  /** What speaks against a takeover without force. */
+  /** What speaks against a failover without force. */
   private final List<String> doubts = new ArrayList<>();
 
   private Optional<Succession> record = Optional.empty();
@@ -42,7 +42,7 @@ public final class TakeoverOperation {
   private boolean lives;
   private boolean outdatedUsers;
 
-  public TakeoverOperation(
+  public FailoverOperation(
       StandbyParts parts, StandbyLag lag, State state, ClusterRole role, boolean force) {
     this.parts = parts;
     this.node = parts.node();
@@ -53,16 +53,16 @@ public final class TakeoverOperation {
   }
 
   public PreparedOperation prepare() throws E2dException {
-    TakeoverPlan plan = plan();
-    List<String> effects = new TakeoverEffects(parts, lag, plan).lines(requireWritable(node));
+    FailoverPlan plan = plan();
+    List<String> effects = new FailoverEffects(parts, lag, plan).lines(requireWritable(node));
     PreparedOperation.Action run =
         plan.isPlanned() && plan.outdatedUsers()
             ? new SwitchoverWithNewUsers(parts, lag, role)
-            : new TakeoverRun(parts, lag, plan);
+            : new FailoverRun(parts, lag, plan);
     return PreparedOperation.of(plan.basis(), effects, run);
   }
 
-  TakeoverPlan plan() throws E2dException {
+  FailoverPlan plan() throws E2dException {
     parts.restores().requireNoRestore(role);
     requireWritable(node);
     lag.observe(state, role, Optional.empty());
@@ -77,7 +77,7 @@ public final class TakeoverOperation {
     if (!force && !doubts.isEmpty()) {
       throw StandbyParts.refused(doubts.get(0) + "; " + FORCE + " shows what would be lost");
     }
-    return new TakeoverPlan(
+    return new FailoverPlan(
         state,
         role,
         force,
@@ -113,7 +113,7 @@ public final class TakeoverOperation {
             : found.other() + " is the primary now; run e2d follow to follow it");
   }
 
-  /** Finds out whether the primary lives. A forced takeover does not wait for that. */
+  /** Finds out whether the primary lives. A forced failover does not wait for that. */
   private void listen() {
     try {
       boolean asks = !force && doubts.isEmpty();

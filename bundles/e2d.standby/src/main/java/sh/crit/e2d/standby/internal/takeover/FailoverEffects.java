@@ -14,18 +14,18 @@ import sh.crit.e2d.standby.internal.state.Promotion;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 
-/** Tells the operator what a takeover does, and what it may lose. */
-final class TakeoverEffects {
+/** Tells the operator what a failover does, and what it may lose. */
+final class FailoverEffects {
   /** Half of what a restore adds to the revision. */
   private static final long RAISED = 500_000_000;
 
   private final StandbyParts parts;
   private final StandbyLag lag;
-  private final TakeoverPlan plan;
+  private final FailoverPlan plan;
   private final State state;
   private final ClusterRole role;
 
-  TakeoverEffects(StandbyParts parts, StandbyLag lag, TakeoverPlan plan) {
+  FailoverEffects(StandbyParts parts, StandbyLag lag, FailoverPlan plan) {
     this.parts = parts;
     this.lag = lag;
     this.plan = plan;

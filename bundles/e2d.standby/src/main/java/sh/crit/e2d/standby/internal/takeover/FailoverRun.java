@@ -22,9 +22,9 @@ import sh.crit.e2d.standby.internal.state.StandbyStore;
 import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
-/** Carries out a takeover that the operator has confirmed. */
-final class TakeoverRun implements PreparedOperation.Action {
-  private static final Logger LOG = LoggerFactory.getLogger(TakeoverRun.class);
+/** Carries out a failover that the operator has confirmed. */
+final class FailoverRun implements PreparedOperation.Action {
+  private static final Logger LOG = LoggerFactory.getLogger(FailoverRun.class);
 
   /** After this time the operation returns; the nodes go on. */
   private static final Duration OUTCOME = Duration.ofMinutes(2);
@@ -41,11 +41,11 @@ final class TakeoverRun implements PreparedOperation.Action {
 
   private final StandbyParts parts;
   private final StandbyLag lag;
-  private final TakeoverPlan plan;
+  private final FailoverPlan plan;
   private final StandbyNode node;
   private final ClusterRole role;
 
-  TakeoverRun(StandbyParts parts, StandbyLag lag, TakeoverPlan plan) {
+  FailoverRun(StandbyParts parts, StandbyLag lag, FailoverPlan plan) {
     this.parts = parts;
     this.lag = lag;
     this.plan = plan;
@@ -62,7 +62,7 @@ final class TakeoverRun implements PreparedOperation.Action {
    * Writes the role with what the plan accepts. Only a write shows what the other members refuse.
    */
   private void proveWritable() throws E2dException {
-    TakeoverOperation.requireWritable(node);
+    FailoverOperation.requireWritable(node);
     State now = parts.state();
     Optional<ClusterRole> standby = ClusterRole.of(now).filter(ClusterRole::isStandby);
     try {
@@ -100,7 +100,7 @@ final class TakeoverRun implements PreparedOperation.Action {
   }
 
   private void requireFree(Succession found) throws E2dException {
-    TakeoverOperation.requireFree(found, plan.state(), plan.force());
+    FailoverOperation.requireFree(found, plan.state(), plan.force());
   }
 
   /** The nodes do the rest by themselves, also if this one fails. */
@@ -198,7 +198,7 @@ final class TakeoverRun implements PreparedOperation.Action {
   private void leave(String why) throws E2dException {
     String what = "not all changes in " + role.source() + " can be applied: " + why;
     if (!plan.force()) {
-      throw StandbyParts.refused(what + "; " + TakeoverOperation.FORCE + " proceeds without them");
+      throw StandbyParts.refused(what + "; " + FailoverOperation.FORCE + " proceeds without them");
     }
     LOG.warn("{}", KeyNames.hide(what));
   }

@@ -8,16 +8,16 @@ import sh.crit.e2d.standby.internal.state.ClusterRole;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
 
 /**
- * What a standby has found out before a takeover.
+ * What a standby has found out before a failover.
  *
  * @param storeAnswers whether the record in the primary's store could be read
  * @param applier empty if the changes in that store cannot be read
  * @param heartbeat the last one of the primary
  * @param lives whether the primary was heard
  * @param outdatedUsers whether the primary has changed its users since this standby began
- * @param doubts what speaks against a takeover without force
+ * @param doubts what speaks against a failover without force
  */
-record TakeoverPlan(
+record FailoverPlan(
     State state,
     ClusterRole role,
     boolean force,
