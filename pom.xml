@@ -51,7 +51,7 @@
     <e2d.etcd.newer.skip>true</e2d.etcd.newer.skip>
     <e2d.target>${maven.multiModuleProjectDirectory}/distribution/target</e2d.target>
     <e2d.output>${e2d.target}/quick</e2d.output>
-    <!-- The file through which the JVMs of all modules share the machine: see RoomKeeper in e2d.testkit. -->
+    <!-- The file through which the JVMs of all modules share the machine: see SlotKeeper in e2d.testkit. -->
     <e2d.test.room>${maven.multiModuleProjectDirectory}/target/test-room</e2d.test.room>
     <!-- Most tests are over before the second compiler pays; modules that compute have both. -->
     <e2d.test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</e2d.test.options>

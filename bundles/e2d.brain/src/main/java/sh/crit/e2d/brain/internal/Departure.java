@@ -100,7 +100,7 @@ final class Departure {
     DataDescriptor data = context.data();
     if (isEmpty(context)) {
       return context.cluster().isEmpty()
-          || (context.readingIsAfterLastStep() && unusedSeat(context).isEmpty());
+          || (context.readingIsAfterLastStep() && unusedMembership(context).isEmpty());
     }
     if (holds(context, Condition.STORED)) {
       return true;
@@ -111,7 +111,8 @@ final class Departure {
               && context.hasHeld(Condition.ALL_GO, context.spec().healthTimeout()));
     }
     return member(context)
-        .map(me -> !Tenures.givesUpSeat(context, me) && context.hasHeld(Condition.TURN, DRAINED))
+        .map(me ->
+            !Tenures.givesUpMembership(context, me) && context.hasHeld(Condition.TURN, DRAINED))
         .orElse(context.cluster().isPresent() && data.state() != DataDescriptor.State.UNKNOWN);
   }
 
@@ -120,7 +121,7 @@ final class Departure {
   }
 
   /** The learner that this node added just before its notice, and that keeps other spares out. */
-  private static Optional<Step> unusedSeat(RuleContext context) {
+  private static Optional<Step> unusedMembership(RuleContext context) {
     return context
         .cluster()
         .filter(any -> context.readingIsAfterLastStep())
@@ -133,7 +134,7 @@ final class Departure {
 
   private static Decision withoutData(RuleContext context, DecisionBuilder builder) {
     String reason = reason(context) + ", so this node does not join a cluster";
-    return unusedSeat(context)
+    return unusedMembership(context)
         .map(step -> builder.step(NodeStatus.WAITING, reason, step))
         .orElseGet(() -> builder.wait(reason, WaitingState.PLATFORM.of()));
   }
@@ -198,7 +199,7 @@ final class Departure {
     if (cluster.leaderId() == me.id()) {
       return builder.step(NodeStatus.DEGRADED, reason, new Step.MoveLeader(cluster, others.get(0)));
     }
-    return hasWaited(context, DRAINED) && Tenures.givesUpSeat(context, me)
+    return hasWaited(context, DRAINED) && Tenures.givesUpMembership(context, me)
         ? builder.step(NodeStatus.DEGRADED, reason, new Step.Leave(cluster, me))
         : builder.wait(
             NodeStatus.DEGRADED,

@@ -29,7 +29,7 @@ final class DepartureTurn {
   /** What must happen first; empty if nothing. The cluster has a quorum. */
   static Optional<String> obstacle(RuleContext context, Member me) {
     ClusterReading cluster = context.cluster().orElseThrow();
-    boolean leaves = Tenures.givesUpSeat(context, me);
+    boolean leaves = Tenures.givesUpMembership(context, me);
     if (context.state().stance() == Stance.PAUSED) {
       return Optional.of("e2d resume, because this node is paused");
     }
@@ -52,7 +52,7 @@ final class DepartureTurn {
             || context.platform().notice() == MachineNotice.INTERRUPTION;
     if (hurries) {
       // If all sent their clients away at once, a load balancer would have nobody left.
-      return others.stream().allMatch(m -> Tenures.givesUpSeat(context, m))
+      return others.stream().allMatch(m -> Tenures.givesUpMembership(context, m))
               && others.stream().anyMatch(m -> m.id() < me.id())
           ? Optional.of("another member to leave first")
           : Optional.empty();
@@ -99,7 +99,7 @@ final class DepartureTurn {
   /** Whether a node that stays is a spare or a learner. */
   private static boolean hasNewcomer(RuleContext context, ClusterReading cluster) {
     return context.clusterPeers().stream()
-        .filter(p -> Tenures.wantsSeat(context, p) && p.status() != NodeStatus.REFUSED)
+        .filter(p -> Tenures.wantsMembership(context, p) && p.status() != NodeStatus.REFUSED)
         .anyMatch(
             p -> cluster.members().stream().noneMatch(m -> !m.learner() && m.isAt(p.peerUrl())));
   }

@@ -194,7 +194,7 @@ final class EtcdRunningRules {
     if (moved.isPresent() && context.readingIsAfterLastStep()) {
       return moved.get();
     }
-    if (cluster.voters() >= Tenures.seats(context, cluster)) {
+    if (cluster.voters() >= Tenures.memberships(context, cluster)) {
       return builder.wait(
           NodeStatus.LEARNER,
           "the cluster already has "

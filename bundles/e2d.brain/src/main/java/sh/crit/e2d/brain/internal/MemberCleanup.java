@@ -146,7 +146,7 @@ final class MemberCleanup {
    */
   private static Optional<Decision> tooMany(RuleContext context, ClusterReading cluster) {
     if (cluster.voters() <= context.size()
-        || cluster.members().stream().anyMatch(m -> Tenures.givesUpSeat(context, m))) {
+        || cluster.members().stream().anyMatch(m -> Tenures.givesUpMembership(context, m))) {
       return Optional.empty();
     }
     List<Awaited> undecided = disagreements(context, cluster);

@@ -62,7 +62,7 @@ final class Replacement {
                     m.learner()
                         || m.isAt(context.self().peerUrl())
                         || FailureDetector.isAbsent(context, m));
-    boolean vacant = cluster.voters() < Tenures.seats(context, cluster);
+    boolean vacant = cluster.voters() < Tenures.memberships(context, cluster);
     return context
         .with(context.memory().withTurnover(new Turnover(before.since(), named)))
         .noting(Condition.VACANCY, spare && vacant)

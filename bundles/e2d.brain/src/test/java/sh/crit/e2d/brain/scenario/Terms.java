@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.cluster.Rewind;
 final class Terms {
   private static final Pattern NODE = Pattern.compile("n([1-9])");
   private static final Pattern CLUSTER = Pattern.compile("c([1-9])");
-  private static final Pattern SEAT =
+  private static final Pattern MEMBERSHIP =
       Pattern.compile("([a-z]+[0-9]*)(?:@(n[1-9]))?(?:#([0-9a-f]+))?(~?)(\\?{0,2})");
   private static final Pattern DURATION = Pattern.compile("([0-9]+)(ms|s|m|h)");
 
@@ -106,7 +106,7 @@ final class Terms {
    * started.
    */
   static Member member(Words words, String word) {
-    Matcher matcher = SEAT.matcher(word);
+    Matcher matcher = MEMBERSHIP.matcher(word);
     if (!matcher.matches()) {
       throw words.error("'" + word + "' is not a member (name[@node][#id][~][?])");
     }

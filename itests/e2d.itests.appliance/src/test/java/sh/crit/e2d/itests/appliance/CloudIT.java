@@ -22,11 +22,11 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.cloud.FakeAws;
 import sh.crit.e2d.testkit.cloud.FakeDigitalOcean;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** Clusters whose nodes find each other only through a cloud's API. */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class CloudIT {
   private static final List<String> HOSTS =
       List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4");

@@ -26,11 +26,11 @@ import sh.crit.e2d.testkit.cloud.FakeOpenStack;
 import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
 import sh.crit.e2d.testkit.cloud.StorageEmulator;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** The plugins of {@code plugins/available} in a whole appliance, as a cluster of one. */
 @Tag("long")
-@Seats(2)
+@Slots(2)
 class CloudPluginsIT {
   private static final String HOST = "127.0.0.1";
 

@@ -39,11 +39,11 @@ import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.TestPki;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** Companions of plain etcds that e2d has not started, and the commands that need no node. */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class CompanionIT {
 
   @TempDir Path dir;

@@ -25,11 +25,11 @@ import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** Updates and restores bundles of a cluster of three while clients write to all nodes. */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class HotSwapIT {
   private static final String NEXT = "99.0.0";
   private static final List<String> BUNDLES =

@@ -30,14 +30,14 @@ import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * An appliance is killed while it writes a chunk, and while it writes a backup. Everything that was
  * stored before stays intact, incomplete objects are never offered, and their remains are deleted.
  */
 @Tag("long")
-@Seats(Seats.PROCESSOR + 1)
+@Slots(Slots.PROCESSOR + 1)
 class KilledBackupIT {
   private static final int VALUES = 8;
   private static final int VALUE_BYTES = 700_000;

@@ -25,14 +25,14 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.cloud.RealS3;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * One node backs up to a real S3 server, loses its disk and restores. That three nodes agree on
  * what they are offered is shown by {@link RestoreIT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Seats(2)
+@Slots(2)
 class LostDiskIT {
   private Path dir;
   private RealS3 server;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * A cluster of three, taken over from etcds that were started by hand, that loses the majority of
@@ -29,7 +29,7 @@ import sh.crit.e2d.testkit.room.Seats;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class LostMembersIT {
   private ThreeNodes cluster;
   private List<Node> nodes;

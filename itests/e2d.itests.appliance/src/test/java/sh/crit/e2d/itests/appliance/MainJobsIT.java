@@ -32,7 +32,7 @@ import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * The jobs for which people run e2d, with etcd 3.6, TLS and the default timeouts. The configuration
@@ -40,7 +40,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * class, so it fails instead of skipping if something is missing.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class MainJobsIT {
   private static final String MINOR = "3.6";
   private static final String NEW_HOST = "127.0.0.4";

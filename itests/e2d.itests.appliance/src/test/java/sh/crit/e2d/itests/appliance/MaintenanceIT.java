@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Clients keep their locks and lose no write to a defragmentation. {@code
@@ -22,7 +22,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * measures times.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER + 1)
+@Slots(Slots.CLUSTER + 1)
 class MaintenanceIT {
   @Test
   void threeMembersAreDefragmentedWithOneHandOver(@TempDir Path dir) throws Exception {

@@ -30,7 +30,7 @@ import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * The operator's orders to a cluster of three, at first without backups, then with a backup before
@@ -39,7 +39,7 @@ import sh.crit.e2d.testkit.room.Seats;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class OrdersIT {
   private Path dir;
   private Path store;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * PostgreSQL with Patroni, whose lock is in etcd. A backup contains the holder of the lock at that
@@ -27,7 +27,7 @@ import sh.crit.e2d.testkit.room.Seats;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class PatroniIT {
   private static final int SOME = 5;
 

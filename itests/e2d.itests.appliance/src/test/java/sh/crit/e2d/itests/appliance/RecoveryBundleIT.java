@@ -26,14 +26,14 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * A cluster and its store are destroyed, and a recovery bundle brings it back at other addresses.
  * It has one member before and three afterwards: bootstrap three twice would double the time.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class RecoveryBundleIT {
   private static final String OLD_HOST = "127.0.0.1";
   private static final List<String> NEW_HOSTS = List.of("127.0.0.4", "127.0.0.5", "127.0.0.6");

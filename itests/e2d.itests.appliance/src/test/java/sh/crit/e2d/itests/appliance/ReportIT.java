@@ -24,10 +24,10 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class ReportIT {
   /** It looks like any word, and is short, so that only its place tells that it is a secret. */
   private static final String SECRET = "zebra";

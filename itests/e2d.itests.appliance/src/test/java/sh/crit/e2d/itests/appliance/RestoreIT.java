@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Three nodes that lost everything come back from the newest backup, by themselves; {@link
@@ -44,7 +44,7 @@ import sh.crit.e2d.testkit.room.Seats;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class RestoreIT {
   private static final String ROOT = "--user=root:secret";
 

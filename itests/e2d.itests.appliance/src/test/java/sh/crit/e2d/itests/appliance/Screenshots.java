@@ -18,13 +18,13 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.cloud.RealS3;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Makes the pictures of the manual from a real cluster. No build runs it; {@code
  * itests/tools/screenshots} does.
  */
-@Seats(Seats.CLUSTER + 1)
+@Slots(Slots.CLUSTER + 1)
 class Screenshots {
   @TempDir Path dir;
 

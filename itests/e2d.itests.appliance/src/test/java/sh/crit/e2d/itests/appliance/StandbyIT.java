@@ -34,7 +34,7 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.testkit.cloud.RealS3;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Two clusters of three with a real S3 server between them: following under load, a planned
@@ -42,7 +42,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * its figures.
  */
 @Tag("long")
-@Seats(2 * Seats.CLUSTER)
+@Slots(2 * Slots.CLUSTER)
 class StandbyIT {
 
   private static final int RATE = Integer.getInteger("e2d.standby.rate", 50);

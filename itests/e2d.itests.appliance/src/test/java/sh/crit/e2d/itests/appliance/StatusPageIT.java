@@ -30,7 +30,7 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.net.FreePorts;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * The status page and the alerts of one cluster with TLS; each test continues where the previous
@@ -39,7 +39,7 @@ import sh.crit.e2d.testkit.room.Seats;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(Seats.CLUSTER + 1)
+@Slots(Slots.CLUSTER + 1)
 class StatusPageIT {
 
   private final List<JsonObject> alerts = new CopyOnWriteArrayList<>();

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** The life of one cluster of three; each test continues where the previous one ended. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(2 * Seats.CLUSTER)
+@Slots(2 * Slots.CLUSTER)
 class ThreeNodesIT {
   private static final List<String> HOSTS =
       List.of("127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5", "127.0.0.6");

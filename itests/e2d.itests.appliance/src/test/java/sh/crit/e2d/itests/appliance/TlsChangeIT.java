@@ -39,7 +39,7 @@ import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.net.TestPki;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * A cluster that was bootstrapped without certificates changes to mutual TLS while clients write.
@@ -48,7 +48,7 @@ import sh.crit.e2d.testkit.room.Seats;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class TlsChangeIT {
   private static final String HOSTS = String.join(",", ThreeNodes.HOSTS);
 

@@ -24,7 +24,7 @@ import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * A cluster of three goes through the minor versions of etcd and back by one, while a client
@@ -32,7 +32,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * by commas.
  */
 @Tag("long")
-@Seats(Seats.CLUSTER)
+@Slots(Slots.CLUSTER)
 class VersionsIT {
   private static final List<String> NEEDED = List.of("3.5", "3.6", "3.7");
   private static final String OLDEST = "3.4";

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.E2db;
 import sh.crit.e2d.db.test.WithEtcd;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Programs of others that use e2db: alone, with the next Netty, and in Spring Boot. Each has its
  * own versions, and only the artifacts that {@code mvnw install} installs.
  */
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Slots(Slots.PROCESSOR)
 class LibraryIT {
   private static final Path PROGRAMS =
       Script.root().resolve("itests/e2d.itests.build/src/test/consumer");

@@ -30,14 +30,14 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * The work of a plugin author: unchanged projects from the template, and the examples, each built
  * by Maven with only the kit's artifacts of this build.
  */
 @Tag("long")
-@Seats(Seats.PROCESSOR)
+@Slots(Slots.PROCESSOR)
 class PluginsIT {
   /** What the appliance gives its plugins. */
   private static final String[] SHARED = {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.itests.harness.Commands;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * A few minutes of crossings. The commit gives the seed, which chooses the crossings, their victims
@@ -16,7 +16,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * draws from everything.
  */
 @Tag("long")
-@Seats(Seats.ALONE)
+@Slots(Slots.ALONE)
 class ChaosIT {
   /** Most have silent clients, because on busy cores requests delay the restart. */
   private static final List<String> DEADLOCKS =

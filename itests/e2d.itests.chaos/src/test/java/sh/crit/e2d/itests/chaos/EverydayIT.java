@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Three appliances on machines as people have them: see {@link EverydayMachines}. {@link ChaosIT}
  * has machines without IPv4, and addresses that change.
  */
 @Tag("long")
-@Seats(Seats.ALONE)
+@Slots(Slots.ALONE)
 class EverydayIT {
   @Test
   void becomeOneClusterThatIsBackedUpAndRestored() throws Exception {

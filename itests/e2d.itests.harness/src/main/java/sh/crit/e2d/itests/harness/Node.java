@@ -159,7 +159,7 @@ public class Node implements AutoCloseable {
 
   /** Starts {@code e2d run} as a child process. */
   public void run() {
-    takeSeat();
+    takeMembership();
     Map<String, String> variables = new HashMap<>();
     if (machine instanceof Loopback) {
       // Most nodes of tests end before the second compiler pays.
@@ -171,7 +171,7 @@ public class Node implements AutoCloseable {
   }
 
   /** A test class books a seat for each node that it runs on loopback. */
-  private void takeSeat() {
+  private void takeMembership() {
     if (machine instanceof Loopback) {
       long others = STARTED.stream().filter(node -> !node.equals(this) && node.runs()).count();
       Booking.current().require((int) others + 1);
@@ -231,7 +231,7 @@ public class Node implements AutoCloseable {
   public Commands.Result bin(String script, String... words) {
     String verb = script.equals("e2d") && words.length > 0 ? words[0] : script;
     if (verb.equals("start") || verb.equals("run")) {
-      takeSeat();
+      takeMembership();
     }
     Commands.Result result = Commands.attempt(command(script, words));
     String entry =

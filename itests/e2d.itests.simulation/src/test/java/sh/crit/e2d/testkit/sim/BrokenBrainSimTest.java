@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 
 /**
@@ -31,7 +31,7 @@ import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
-@Seats(Seats.ALONE)
+@Slots(Slots.ALONE)
 class BrokenBrainSimTest {
   private static final long SEEDS = 300;
 

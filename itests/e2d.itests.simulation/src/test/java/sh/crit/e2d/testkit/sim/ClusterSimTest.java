@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Runs the real engines and decisions over many seeded schedules of faults. {@code
@@ -30,7 +30,7 @@ import sh.crit.e2d.testkit.room.Seats;
  * results.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Seats(Seats.ALONE)
+@Slots(Slots.ALONE)
 class ClusterSimTest {
   private static final int HUNDRED = 100;
 

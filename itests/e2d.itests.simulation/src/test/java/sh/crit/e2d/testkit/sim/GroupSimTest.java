@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /**
  * Plays the lives of groups whose machines are replaced. {@code -De2d.sim.groups=N} plays N
  * schedules, and {@code -De2d.sim.story=NAME} only those of one story.
  */
 @Tag("long")
-@Seats(Seats.ALONE)
+@Slots(Slots.ALONE)
 class GroupSimTest {
   private record Played(GroupPlan plan, boolean helped, Optional<Violation> violation) {
     static Played of(GroupPlan plan, Variant variant) {

@@ -1,11 +1,11 @@
 package sh.crit.e2d.testkit.room;
 
 /** The seats that a test class has declared, against which a harness checks what it starts. */
-public record Booking(String testClass, int seats) {
+public record Booking(String testClass, int slots) {
   private static volatile Booking current = new Booking("code outside of a test class", 1);
 
   static Booking of(Class<?> testClass) {
-    Seats declared = testClass.getAnnotation(Seats.class);
+    Slots declared = testClass.getAnnotation(Slots.class);
     return new Booking(testClass.getSimpleName(), declared == null ? 1 : declared.value());
   }
 
@@ -20,10 +20,10 @@ public record Booking(String testClass, int seats) {
 
   /** Fails unless the class has declared a seat for each of these appliances. */
   public void require(int appliances) {
-    if (appliances > seats) {
+    if (appliances > slots) {
       throw new AssertionError(
           "%s would run %d appliances at once, but has seats for %d; stop one first, or declare @Seats(%d)"
-              .formatted(testClass, appliances, seats, appliances));
+              .formatted(testClass, appliances, slots, appliances));
     }
   }
 }

@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class BookingTest {
-  @Seats(Seats.CLUSTER)
+  @Slots(Slots.CLUSTER)
   private static final class OfThree {}
 
   @Test
-  void theRunningClassHasOneSeatUnlessItAsksForMore() {
+  void theRunningClassHasOneSlotUnlessItAsksForMore() {
     assertEquals(new Booking("BookingTest", 1), Booking.current());
   }
 
   @Test
-  void anApplianceWithoutASeatIsRefusedWithTheRemedy() {
+  void anApplianceWithoutASlotIsRefusedWithTheRemedy() {
     Booking booking = Booking.of(OfThree.class);
     booking.require(3);
 

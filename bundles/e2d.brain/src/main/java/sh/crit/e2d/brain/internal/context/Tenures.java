@@ -44,11 +44,11 @@ public final class Tenures {
   /** The other nodes that would take a free seat. */
   public static List<NodeInfo> spares(RuleContext context) {
     return context.clusterPeers().stream()
-        .filter(p -> p.data().isAbsent() && !p.etcdRunning() && wantsSeat(context, p))
+        .filter(p -> p.data().isAbsent() && !p.etcdRunning() && wantsMembership(context, p))
         .toList();
   }
 
-  public static boolean wantsSeat(RuleContext context, NodeInfo node) {
+  public static boolean wantsMembership(RuleContext context, NodeInfo node) {
     return of(node) == Tenure.STAYING
         && !goes(context, node)
         && node.status() != NodeStatus.STOPPING
@@ -59,26 +59,26 @@ public final class Tenures {
    * How many voters the cluster may have now. A cluster of one has to take its next member in
    * before the present one can leave.
    */
-  public static long seats(RuleContext context, ClusterReading cluster) {
+  public static long memberships(RuleContext context, ClusterReading cluster) {
     boolean handsOver =
         context.size() == 1
             && cluster.members().stream()
                 .filter(m -> !m.learner())
-                .allMatch(m -> givesUpSeat(context, m));
+                .allMatch(m -> givesUpMembership(context, m));
     return handsOver ? cluster.voters() + 1 : context.size();
   }
 
   /** Whether a member's node has said that it will remove the member. */
-  public static boolean givesUpSeat(RuleContext context, Member member) {
+  public static boolean givesUpMembership(RuleContext context, Member member) {
     return member.isAt(context.self().peerUrl())
-        ? givesUpSeat(context, context.state().stance(), own(context))
+        ? givesUpMembership(context, context.state().stance(), own(context))
         : context
             .nodeOf(member)
-            .filter(p -> givesUpSeat(context, p.stance().orElse(Stance.ACTIVE), of(p)))
+            .filter(p -> givesUpMembership(context, p.stance().orElse(Stance.ACTIVE), of(p)))
             .isPresent();
   }
 
-  private static boolean givesUpSeat(RuleContext context, Stance stance, Tenure tenure) {
+  private static boolean givesUpMembership(RuleContext context, Stance stance, Tenure tenure) {
     return stance == Stance.LEFT
         || (stance == Stance.ACTIVE && tenure.ends() && !context.spec().keepsVolume());
   }

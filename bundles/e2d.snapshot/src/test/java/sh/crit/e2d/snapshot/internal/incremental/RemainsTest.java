@@ -46,12 +46,12 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** Real members lose their quorum or are stopped, and a restore brings back what they had. */
 @Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
-@Seats(2)
+@Slots(2)
 class RemainsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

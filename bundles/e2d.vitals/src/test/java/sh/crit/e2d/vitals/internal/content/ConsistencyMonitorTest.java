@@ -32,10 +32,10 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.vitals.DataComparison;
 import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
-import sh.crit.e2d.testkit.room.Seats;
+import sh.crit.e2d.testkit.room.Slots;
 
 /** Three real etcds, whose files each test damages and repairs while they run. */
-@Seats(2)
+@Slots(2)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsistencyMonitorTest {
   private static final List<RealEtcd> ETCDS = new ArrayList<>();

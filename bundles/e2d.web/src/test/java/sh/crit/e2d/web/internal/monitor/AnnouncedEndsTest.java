@@ -18,7 +18,7 @@ class AnnouncedEndsTest {
   }
 
   @Test
-  void aSeatMayBeFreeForTenMinutesAfterANotice() {
+  void aMembershipMayBeFreeForTenMinutesAfterANotice() {
     cluster.machine(3, true, "", Tenure.RELEASED);
     assertFalse(isHeldBack(0), "the end of an earlier alert is sent");
     cluster.members.remove(3);

@@ -17,23 +17,23 @@ import org.awaitility.Awaitility;
  * A semaphore that several JVMs share. Each seat is the lock of one byte of a file, so the seats of
  * a JVM that is killed become free by themselves.
  */
-final class Room {
-  private static final long MEMORY_OF_A_SEAT = 1L << 30;
+final class SlotPool {
+  private static final long MEMORY_OF_A_SLOT = 1L << 30;
 
   private final Path file;
-  private final int seats;
+  private final int slots;
 
-  Room(Path file, int seats) {
+  SlotPool(Path file, int slots) {
     this.file = file;
-    this.seats = seats;
+    this.slots = slots;
   }
 
   /** The number of seats for which this machine has processors and memory. */
-  static int seatsOfThisMachine() {
+  static int slotsOfThisMachine() {
     long memory =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    int byProcessors = Runtime.getRuntime().availableProcessors() * Seats.PROCESSOR;
-    return (int) Math.max(1, Math.min(byProcessors, memory / MEMORY_OF_A_SEAT));
+    int byProcessors = Runtime.getRuntime().availableProcessors() * Slots.PROCESSOR;
+    return (int) Math.max(1, Math.min(byProcessors, memory / MEMORY_OF_A_SLOT));
   }
 
   /**
@@ -47,9 +47,9 @@ final class Room {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     // Only one JVM collects seats at a time. Otherwise two could each hold half of what they need.
-    FileLock turn = channel.lock(seats, 1, false);
+    FileLock turn = channel.lock(slots, 1, false);
     BitSet taken = new BitSet();
-    int needed = Math.min(wanted, seats);
+    int needed = Math.min(wanted, slots);
     Awaitility.await("room for a test")
         .pollInSameThread()
         .dontCatchUncaughtExceptions()
@@ -62,9 +62,9 @@ final class Room {
   }
 
   private boolean collect(FileChannel channel, BitSet taken, int needed) throws IOException {
-    for (int seat = 0; seat < seats && taken.cardinality() < needed; seat++) {
-      if (!taken.get(seat) && channel.tryLock(seat, 1, false) != null) {
-        taken.set(seat);
+    for (int slot = 0; slot < slots && taken.cardinality() < needed; slot++) {
+      if (!taken.get(slot) && channel.tryLock(slot, 1, false) != null) {
+        taken.set(slot);
       }
     }
     return taken.cardinality() == needed;

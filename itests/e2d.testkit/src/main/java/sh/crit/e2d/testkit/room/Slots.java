@@ -14,7 +14,7 @@ import java.lang.annotation.Target;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-public @interface Seats {
+public @interface Slots {
   /** A cluster of three. */
   int CLUSTER = 3;
 

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RoomTest {
-  private static final int SEATS = 3;
+class SlotPoolTest {
+  private static final int SLOTS = 3;
 
   @TempDir Path dir;
 
@@ -20,7 +20,7 @@ class RoomTest {
   static final class Guest {
     public static void main(String[] arguments) throws IOException {
       System.out.println("here");
-      new Room(Path.of(arguments[0]), SEATS).take(Integer.parseInt(arguments[1])).close();
+      new SlotPool(Path.of(arguments[0]), SLOTS).take(Integer.parseInt(arguments[1])).close();
     }
   }
 
@@ -41,11 +41,11 @@ class RoomTest {
 
   @Test
   void whoWantsMoreThanIsFreeWaitsUntilTheOthersHaveLeft() throws Exception {
-    Closeable mine = new Room(dir.resolve("room"), SEATS).take(2);
+    Closeable mine = new SlotPool(dir.resolve("room"), SLOTS).take(2);
     Process large;
     try (mine) {
       assertTrue(guest(1).waitFor(1, TimeUnit.MINUTES), "one seat is free");
-      large = guest(SEATS + 1);
+      large = guest(SLOTS + 1);
       assertFalse(large.waitFor(1, TimeUnit.SECONDS), "two seats are taken");
     }
 

@@ -10,13 +10,13 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Lets each test class wait for its {@link Seats} before it begins. The system property {@code
+ * Lets each test class wait for its {@link Slots} before it begins. The system property {@code
  * e2d.test.room} names the file that all JVMs of the build share, and {@code e2d.test.seats}
  * replaces the number of seats that follows from the machine.
  */
-public final class RoomKeeper implements TestExecutionListener {
+public final class SlotKeeper implements TestExecutionListener {
   private TestIdentifier holder;
-  private Closeable seats;
+  private Closeable slots;
 
   @Override
   public synchronized void executionStarted(TestIdentifier test) {
@@ -26,9 +26,9 @@ public final class RoomKeeper implements TestExecutionListener {
     Booking booking = Booking.of(source.getJavaClass());
     Booking.begin(booking);
     String file = System.getProperty("e2d.test.room", "");
-    int size = Integer.getInteger("e2d.test.seats", Room.seatsOfThisMachine());
+    int size = Integer.getInteger("e2d.test.seats", SlotPool.slotsOfThisMachine());
     try {
-      seats = file.isEmpty() ? () -> {} : new Room(Path.of(file), size).take(booking.seats());
+      slots = file.isEmpty() ? () -> {} : new SlotPool(Path.of(file), size).take(booking.slots());
       holder = test;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -40,7 +40,7 @@ public final class RoomKeeper implements TestExecutionListener {
     if (test.equals(holder)) {
       holder = null;
       try {
-        seats.close();
+        slots.close();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
