@@ -47,7 +47,7 @@ public record DatabaseFile(long size, long inUse, long quota) {
   }
 
   /** Whether writes are possible again, for more than a moment. */
-  public boolean hasRoom() {
+  public boolean hasSpace() {
     return quota <= 0 || size <= quota / 20 * 19;
   }
 

@@ -42,9 +42,9 @@ class DatabaseFileTest {
   }
 
   @Test
-  void roomIsMoreThanAMomentOfWrites() {
-    assertTrue(file(1900, 1900, 2048).hasRoom());
-    assertFalse(file(2040, 100, 2048).hasRoom());
-    assertTrue(file(9000, 9000, 0).hasRoom());
+  void spaceIsMoreThanAMomentOfWrites() {
+    assertTrue(file(1900, 1900, 2048).hasSpace());
+    assertFalse(file(2040, 100, 2048).hasSpace());
+    assertTrue(file(9000, 9000, 0).hasSpace());
   }
 }

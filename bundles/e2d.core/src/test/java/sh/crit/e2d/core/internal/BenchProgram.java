@@ -22,7 +22,7 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   public Difference difference = Difference.NONE;
 
   /** Whether the running program can be copied. */
-  public boolean room = true;
+  public boolean space = true;
 
   /** The replacement programs, in order. */
   public final List<String> replaced = new ArrayList<>();
@@ -128,7 +128,7 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
 
   @Override
   public void preserve() throws E2dException {
-    if (!room) {
+    if (!space) {
       throw new E2dException(ErrorCode.STORAGE_UNUSABLE, "etcd.keep", "", "no room for a copy");
     }
   }

@@ -428,7 +428,7 @@ public final class OperationBench {
     }
 
     @Override
-    public Optional<String> makeRoom() {
+    public Optional<String> freeUpSpace() {
       return Optional.empty();
     }
 

@@ -40,8 +40,8 @@ final class Damage {
       case 4 -> join(object, 0, at, other, Math.min(at, other.length), other.length);
       default -> {
         byte[] overwritten = object.clone();
-        int room = Math.min(length, object.length - to);
-        System.arraycopy(object, at, overwritten, to, room);
+        int space = Math.min(length, object.length - to);
+        System.arraycopy(object, at, overwritten, to, space);
         yield overwritten;
       }
     };

@@ -71,7 +71,7 @@ final class PeerSightings {
         return Effect.STALE;
       }
       retireOthersAt(info, now);
-      makeRoom();
+      freeUpSpace();
     }
     entries.put(key, new Entry(new PeerSighting(info, now), sequence));
     if (previous == null) {
@@ -110,7 +110,7 @@ final class PeerSightings {
     }
   }
 
-  private void makeRoom() {
+  private void freeUpSpace() {
     if (entries.size() >= LIMIT) {
       long now = clock.getAsLong();
       entries.entrySet().stream()

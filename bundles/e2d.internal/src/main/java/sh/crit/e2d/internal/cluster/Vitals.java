@@ -87,7 +87,7 @@ public record Vitals(
    *     quorum does
    * @param behindMillis for how long it has not reached a revision that another member had
    * @param behindRevisions how many revisions it lacks
-   * @param reachedFileLimit its limit of open files, if it has no room for more clients; else 0
+   * @param reachedFileLimit its limit of open files, if it has no space for more clients; else 0
    */
   public record Progress(
       long pid,

@@ -26,9 +26,9 @@ public interface Undeletions {
    *
    * @param revision its revision when the operation arrived
    * @param endpoints the client URLs of its members
-   * @param room the bytes that the fullest member can take before it reaches its quota
+   * @param space the bytes that the fullest member can take before it reaches its quota
    */
-  record Target(long clusterId, long revision, List<String> endpoints, long room) {
+  record Target(long clusterId, long revision, List<String> endpoints, long space) {
     public Target {
       endpoints = List.copyOf(endpoints);
     }

@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
  * Writes lines that the appliance can do without, such as its log, in their order and on a thread
- * of its own. Whoever offers a line never waits for a pipe or a disk. Lines that find no room in
+ * of its own. Whoever offers a line never waits for a pipe or a disk. Lines that find no space in
  * memory or cannot be written are dropped, counted and reported.
  *
  * <p>Logback's asynchronous appender does not fit, because it limits lines instead of bytes, and
@@ -56,10 +56,10 @@ public final class SideChannel implements WarningSource {
    * @param name as the subject of a sentence: "the log"
    * @param remedy what an operator can do if it is blocked or fails
    * @param thread the name of its thread
-   * @param room how many bytes may wait in memory
+   * @param space how many bytes may wait in memory
    * @param patience after how long a write counts as blocked
    */
-  public record Setup(String name, String remedy, String thread, long room, Duration patience) {}
+  public record Setup(String name, String remedy, String thread, long space, Duration patience) {}
 
   /** Writes one line, and may block. */
   @FunctionalInterface
@@ -87,18 +87,18 @@ public final class SideChannel implements WarningSource {
    * @param size about how many bytes the line holds in memory
    */
   public void offer(long size, Write write) {
-    offer(size, setup.room(), write);
+    offer(size, setup.space(), write);
   }
 
-  /** Offers a line of little value, which leaves half of the room to the others. */
+  /** Offers a line of little value, which leaves half of the space to the others. */
   public void offerMinor(long size, Write write) {
-    offer(size, setup.room() / 2, write);
+    offer(size, setup.space() / 2, write);
   }
 
-  private synchronized void offer(long size, long room, Write write) {
+  private synchronized void offer(long size, long space, Write write) {
     if (lines.isEmpty()) {
       movedNanos = System.nanoTime();
-    } else if (bytes + size > room) {
+    } else if (bytes + size > space) {
       drop();
       return;
     }

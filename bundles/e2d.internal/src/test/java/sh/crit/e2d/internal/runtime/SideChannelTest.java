@@ -23,7 +23,7 @@ class SideChannelTest {
   }
 
   @Test
-  void dropsWhatHasNoRoomMinorLinesFirstAndTellsTheGap() {
+  void dropsWhatHasNoSpaceMinorLinesFirstAndTellsTheGap() {
     SideChannel channel = channel(LONG);
     channel.offer(1, gate::acquireUninterruptibly);
     for (String line : List.of("a", "b")) {

@@ -121,7 +121,9 @@ record BundleWriter(Description description, Map<String, byte[]> small, Path sto
     }
   }
 
-  /** Makes a file in that directory leave room for etcd, on whose disk the copy of the store is. */
+  /**
+   * Makes a file in that directory leave space for etcd, on whose disk the copy of the store is.
+   */
   OutputStream sparing(Path directory, OutputStream file) {
     DiskReserve reserve = DiskReserve.of(directory, description().databaseSize());
     boolean shared =

@@ -30,7 +30,7 @@ final class ReportArchive {
   private static final Duration TIME_OF_NODE = Duration.ofMinutes(2);
 
   /** How much all nodes together may send. It stays in memory, packed, until it is written. */
-  private static final int ROOM = 10 << 20;
+  private static final int SPACE = 10 << 20;
 
   /** A log may grow as fast as it is read. */
   private static final int MAX_PIECES = 40;
@@ -54,7 +54,7 @@ final class ReportArchive {
         Executors.newFixedThreadPool(NODES_AT_ONCE, DaemonThreads.named("e2d-report"));
     try (ZipOutputStream zip = new ZipOutputStream(out)) {
       List<Download> downloads =
-          sources.stream().map(each -> new Download(each, ROOM / sources.size())).toList();
+          sources.stream().map(each -> new Download(each, SPACE / sources.size())).toList();
       List<Reports.Share> shares = new ArrayList<>();
       Set<String> folders = new HashSet<>();
       for (Future<Download> download : threads.invokeAll(downloads)) {
@@ -78,12 +78,12 @@ final class ReportArchive {
     private final Source source;
     private final Map<String, List<ReportPiece>> files = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
-    private int room;
+    private int space;
     private long endNanos;
 
-    Download(Source source, int room) {
+    Download(Source source, int space) {
       this.source = source;
-      this.room = room;
+      this.space = space;
     }
 
     @Override
@@ -110,13 +110,13 @@ final class ReportArchive {
       try {
         long position = 0;
         for (int i = 0; i < MAX_PIECES && position != ReportPiece.END; i++) {
-          if (room <= 0
+          if (space <= 0
               || System.nanoTime() - endNanos > 0
               || Thread.currentThread().isInterrupted()) {
             problems.add(
                 file
                     + " and the files after it: the report has no more "
-                    + (room <= 0 ? "room" : "time"));
+                    + (space <= 0 ? "room" : "time"));
             return false;
           }
           ReportPiece piece = source.reader().read(file, position);
@@ -124,7 +124,7 @@ final class ReportArchive {
           if (!piece.packed().isEmpty() && piece.unpack().length > 0) {
             files.computeIfAbsent(file, name -> new ArrayList<>()).add(piece);
           }
-          room -= piece.packed().length();
+          space -= piece.packed().length();
           position = piece.next();
         }
         return true;

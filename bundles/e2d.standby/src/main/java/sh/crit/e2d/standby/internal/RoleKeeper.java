@@ -114,7 +114,7 @@ final class RoleKeeper {
 
   /** Gives a standby that was just restored its role. */
   private void begin(State state, StandbyMemory.Origin origin) throws E2dException {
-    StandbySpace.requireRoomToBegin(parts, state.revision());
+    StandbySpace.requireSpaceToBegin(parts, state.revision());
     String source =
         FollowedBackups.source(parts)
             .orElseThrow(

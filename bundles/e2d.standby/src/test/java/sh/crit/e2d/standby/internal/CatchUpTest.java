@@ -136,7 +136,7 @@ class CatchUpTest {
   }
 
   @Test
-  void leavesRoomOnTheDisk() {
+  void leavesSpaceOnTheDisk() {
     standby.freeBytes = SimEtcd.QUOTA - 1;
     assertAppliesAll(0);
   }

@@ -124,7 +124,7 @@ final class SimRegion {
     wasFilled = true;
   }
 
-  /** Lifts the alarm of a database that has room again, as the nodes do. */
+  /** Lifts the alarm of a database that has space again, as the nodes do. */
   private Duration lookAfter() {
     if (etcd != null) {
       world.require(

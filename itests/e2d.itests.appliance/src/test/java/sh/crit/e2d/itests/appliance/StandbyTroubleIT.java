@@ -146,7 +146,7 @@ class StandbyTroubleIT {
   }
 
   @Test
-  void aNewStandbyAsksItsPrimaryAndKeepsRoomUnderTheSameQuota() throws Exception {
+  void aNewStandbyAsksItsPrimaryAndKeepsSpaceUnderTheSameQuota() throws Exception {
     environment = Map.of("E2D_ETCD_FLAGS", "quota-backend-bytes=" + (16 << 20));
     Node primary = run("a", "");
     primary.awaitServing(1);

@@ -66,7 +66,7 @@ class GateTest {
   }
 
   @Test
-  void overlapsChecksAsFarAsTheProcessorsHaveRoom() throws Exception {
+  void overlapsChecksAsFarAsTheProcessorsHaveSpace() throws Exception {
     // So many processors that the load of the real machine holds no check back.
     script.program("nproc", "echo 100");
     jobs("gate 9 450 main", "rotation 8 400 even", "rotation 1 1 odd", "full 1 alone huge");

@@ -210,7 +210,7 @@ class BrokenBrainSimTest {
     }
 
     @Override
-    public Optional<String> makeRoom() {
+    public Optional<String> freeUpSpace() {
       return Optional.empty();
     }
 

@@ -238,7 +238,7 @@ final class SimDisk implements DataDirectory, StateStore {
   }
 
   @Override
-  public Optional<String> makeRoom() {
+  public Optional<String> freeUpSpace() {
     return Optional.empty();
   }
 

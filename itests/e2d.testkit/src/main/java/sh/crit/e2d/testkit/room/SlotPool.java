@@ -37,8 +37,8 @@ final class SlotPool {
   }
 
   /**
-   * Waits for that many seats, or for all if the room has fewer. A JVM may hold one such claim at a
-   * time.
+   * Waits for that many seats, or for all if the space has fewer. A JVM may hold one such claim at
+   * a time.
    *
    * @return what frees the seats when it is closed
    */

@@ -19,8 +19,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
 /**
- * Makes room for a spare by removing a voter that is present but serves nobody (situation 25). Only
- * the leader's node does this.
+ * Makes space for a spare by removing a voter that is present but serves nobody (situation 25).
+ * Only the leader's node does this.
  *
  * <p>A voter is removed only if a healthy spare waits and a read through the voter fails. One that
  * is behind for no known cause may be receiving a snapshot, so it gets the bootstrap timeout

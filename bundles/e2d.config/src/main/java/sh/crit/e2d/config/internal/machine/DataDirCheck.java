@@ -148,7 +148,7 @@ public final class DataDirCheck {
    * Reports a lack of space for the appliance itself; etcd checks its own needs. If etcd runs, this
    * is only a warning, because the appliance should manage that etcd nevertheless.
    */
-  public void checkRoom(Path dataDir, ValueOrigin origin, boolean etcdRuns) {
+  public void checkSpace(Path dataDir, ValueOrigin origin, boolean etcdRuns) {
     Path nearest = dataDir;
     while (nearest != null && !Files.isDirectory(nearest)) {
       nearest = nearest.getParent();

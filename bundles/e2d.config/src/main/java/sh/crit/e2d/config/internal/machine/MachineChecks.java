@@ -51,7 +51,7 @@ public record MachineChecks(
     quota();
     new CompanionCheck(loaded, Instant.now(), starts(), problems).check();
     if (usable) {
-      directory.checkRoom(files.dataDir(), origin, adoptsEtcd);
+      directory.checkSpace(files.dataDir(), origin, adoptsEtcd);
       new NodeFilesCheck(loaded, occasion, problems).check(files);
     }
     new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();

@@ -28,7 +28,7 @@ record DefragTarget(String name, String url, MemberStatus status) {
 
   /** If the quota is only assumed, a file that has shrunk by a twentieth has space too. */
   boolean hasSpace(long sizeWhenFull) {
-    return file().hasRoom() || (!reportsQuota() && status.dbSize() <= sizeWhenFull / 20 * 19);
+    return file().hasSpace() || (!reportsQuota() && status.dbSize() <= sizeWhenFull / 20 * 19);
   }
 
   private boolean reportsQuota() {

@@ -70,7 +70,7 @@ final class CoreAssembly implements AutoCloseable {
     restorer = restorer(files);
     lost =
         new LostFiles(
-            files, store, () -> standby.process().state().running(), services.data()::makeRoom);
+            files, store, () -> standby.process().state().running(), services.data()::freeUpSpace);
     providers =
         new ProviderDiscovery(
             System::nanoTime,

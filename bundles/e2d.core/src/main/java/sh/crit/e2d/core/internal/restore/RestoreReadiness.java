@@ -28,7 +28,7 @@ import sh.crit.e2d.internal.gossip.Questions.Reply;
  * Asks nodes whether they could restore a backup, before any of them moves its data aside for it.
  * Each has its own access to the store, its own key and its own disk.
  *
- * <p>Each node must have room for at least four times the backup, because it does not know the
+ * <p>Each node must have space for at least four times the backup, because it does not know the
  * unpacked size of the changes yet.
  */
 public final class RestoreReadiness implements AutoCloseable {
@@ -38,7 +38,7 @@ public final class RestoreReadiness implements AutoCloseable {
   /** Asks for the ID and the time of the newest backup that a node sees. */
   private static final String NEWEST = "newest-backup";
 
-  /** Asks whether there is room for a backup that the asking node sends. */
+  /** Asks whether there is space for a backup that the asking node sends. */
   private static final String RECEIVE = "receivable";
 
   /** Asks whether a node's etcd starts on a database of a storage version. */
@@ -183,7 +183,7 @@ public final class RestoreReadiness implements AutoCloseable {
 
   /**
    * Asks all nodes at once. A node that cannot read the backup will receive it from this one, which
-   * has read it, if it has room.
+   * has read it, if it has space.
    *
    * @throws E2dException PRECONDITION_FAILED, naming the nodes that could not restore it, and why
    */

@@ -5,7 +5,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
 
-/** Checks for room for a database that another node sends, and for the data made from it. */
+/** Checks for space for a database that another node sends, and for the data made from it. */
 final class RestoreSpace {
 
   /** The received file, and twice as much while expired leases are removed from it. */
@@ -14,7 +14,7 @@ final class RestoreSpace {
   private RestoreSpace() {}
 
   /**
-   * Checks that there is enough room.
+   * Checks that there is enough space.
    *
    * @param to a file in an existing directory
    * @throws E2dException STORAGE_UNUSABLE, with the missing amount

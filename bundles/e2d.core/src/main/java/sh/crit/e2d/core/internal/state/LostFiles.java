@@ -25,7 +25,7 @@ public final class LostFiles {
   private final NodeFiles files;
   private final FileStateStore store;
   private final BooleanSupplier etcdRuns;
-  private final Supplier<Optional<String>> room;
+  private final Supplier<Optional<String>> space;
   private volatile List<String> warnings = List.of();
 
   /**
@@ -38,14 +38,14 @@ public final class LostFiles {
    * Does nothing until {@link #check}.
    *
    * @param etcdRuns whether the local etcd runs now
-   * @param room makes room for etcd, and returns a warning if too little is left
+   * @param space makes space for etcd, and returns a warning if too little is left
    */
   public LostFiles(
       NodeFiles files,
       FileStateStore store,
       BooleanSupplier etcdRuns,
-      Supplier<Optional<String>> room) {
-    this.room = room;
+      Supplier<Optional<String>> space) {
+    this.space = space;
     this.files = files;
     this.store = store;
     this.etcdRuns = etcdRuns;
@@ -64,7 +64,7 @@ public final class LostFiles {
               + " was deleted while etcd runs; its data is lost when etcd stops: save it now"
               + " with 'etcdctl snapshot save'");
     }
-    room.get().ifPresent(found::add);
+    space.get().ifPresent(found::add);
     found.stream().filter(w -> !warnings.contains(w)).forEach(LOG::error);
     warnings = List.copyOf(found);
   }

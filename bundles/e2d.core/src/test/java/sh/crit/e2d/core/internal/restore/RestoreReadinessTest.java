@@ -77,7 +77,7 @@ class RestoreReadinessTest {
   }
 
   @Test
-  void refusesWithoutRoomForIt() {
+  void refusesWithoutSpaceForIt() {
     E2dException refused = assertThrows(E2dException.class, () -> require(1L << 60));
 
     assertEquals(ErrorCode.PRECONDITION_FAILED, refused.code());

@@ -38,7 +38,7 @@ import sh.crit.e2d.transport.EtcdUser;
 public final class ChannelPool implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ChannelPool.class);
 
-  /** More than a cluster has members, with room for calls at the same time. */
+  /** More than a cluster has members, with space for calls at the same time. */
   private static final int KEPT = 12;
 
   private static final Duration CLOSING = Duration.ofSeconds(2);

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The last status of each member, so that monitoring need not ask for it again. Any thread. */
 final class LastStatuses {
-  /** More than a cluster has members, with room for replaced ones. */
+  /** More than a cluster has members, with space for replaced ones. */
   private static final int KEPT = 32;
 
   private final Map<String, StatusResponse> byUrl = new LinkedHashMap<>();

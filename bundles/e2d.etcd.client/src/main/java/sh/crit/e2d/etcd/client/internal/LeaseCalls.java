@@ -51,7 +51,7 @@ public final class LeaseCalls {
           .setResponseMarshaller(ProtoUtils.marshaller(MemberListResponse.getDefaultInstance()))
           .build();
 
-  /** The most that a lease takes in that answer, and room for its header. */
+  /** The most that a lease takes in that answer, and space for its header. */
   private static final int LISTED_BYTES = 13;
 
   private static final int HEADER_BYTES = 64;

@@ -62,7 +62,7 @@ final class AsideRetention {
    * DiskSpace#shortfall}. The newest of each reason stays, because it may be the only copy of its
    * data.
    *
-   * @return whether room is still missing, and the data that stays takes some
+   * @return whether space is still missing, and the data that stays takes some
    */
   synchronized boolean giveWay(DiskReserve reserve, long needed) {
     try {

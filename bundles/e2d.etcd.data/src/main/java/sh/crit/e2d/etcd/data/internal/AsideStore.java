@@ -74,8 +74,8 @@ final class AsideStore {
     return target;
   }
 
-  /** See {@link sh.crit.e2d.internal.etcd.data.DataDirectory#makeRoom}. */
-  Optional<String> makeRoom() {
+  /** See {@link sh.crit.e2d.internal.etcd.data.DataDirectory#freeUpSpace}. */
+  Optional<String> freeUpSpace() {
     DiskReserve reserve = DiskReserve.of(files.home(), files.database().toFile().length());
     if (retention.giveWay(reserve, 0)) {
       return Optional.of(

@@ -3,11 +3,11 @@ package sh.crit.e2d.etcd.data.internal;
 import java.nio.file.Path;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Checks whether there is room for a copy. */
+/** Checks whether there is space for a copy. */
 @FunctionalInterface
 public interface CopySpace {
   /**
-   * Refuses a copy that would leave too little room for etcd. If the free space is unknown, the
+   * Refuses a copy that would leave too little space for etcd. If the free space is unknown, the
    * copy is allowed.
    *
    * @param directory the destination; need not exist

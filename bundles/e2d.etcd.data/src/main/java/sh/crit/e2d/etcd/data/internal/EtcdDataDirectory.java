@@ -93,8 +93,8 @@ public final class EtcdDataDirectory implements DataDirectory {
   }
 
   @Override
-  public Optional<String> makeRoom() {
-    return aside.makeRoom();
+  public Optional<String> freeUpSpace() {
+    return aside.freeUpSpace();
   }
 
   @Override

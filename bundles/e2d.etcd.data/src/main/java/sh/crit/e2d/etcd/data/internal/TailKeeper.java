@@ -39,7 +39,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * cannot be done at every start of a cluster of two: whether there are two voters depends on
  * entries that may not be committed.
  *
- * <p><b>Why a crash does no harm.</b> The last segment is copied aside first, and without room for
+ * <p><b>Why a crash does no harm.</b> The last segment is copied aside first, and without space for
  * that the start is refused. {@link StateAppender} leaves the log with the whole record or without
  * it, {@link TornRecord} with the half record or without it. The result is read back by the rules
  * that etcd follows at a start, and undone if it is wrong. A repetition changes nothing.
@@ -61,20 +61,20 @@ public final class TailKeeper {
   private final NodeFiles files;
   private final Path log;
   private final AsideStore aside;
-  private final CopySpace room;
+  private final CopySpace space;
 
   /**
    * Reads nothing yet.
    *
    * @param files where the node keeps its files
    * @param clock gives the names of the copies
-   * @param room returns the free space of a file system
+   * @param space returns the free space of a file system
    */
-  public TailKeeper(NodeFiles files, Clock clock, CopySpace room) {
+  public TailKeeper(NodeFiles files, Clock clock, CopySpace space) {
     this.files = files;
     this.log = new MemberFiles(files.member()).logDirectory();
     this.aside = new AsideStore(files, clock);
-    this.room = room;
+    this.space = space;
   }
 
   /**
@@ -171,7 +171,7 @@ public final class TailKeeper {
   }
 
   private Path copy(LogEnd end, long used, String reason) throws IOException, E2dException {
-    room.mustSufficeFor(files.home(), used);
+    space.mustSufficeFor(files.home(), used);
     return aside.copy(end.segment().file(), used, reason);
   }
 

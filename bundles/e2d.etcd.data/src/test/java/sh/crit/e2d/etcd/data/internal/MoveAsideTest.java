@@ -220,19 +220,19 @@ class MoveAsideTest {
         Files.writeString(former.resolve("db"), name);
       }
       EtcdDataDirectory data = new EtcdDataDirectory(files, Clock.systemUTC());
-      assertEquals(Optional.empty(), data.makeRoom());
+      assertEquals(Optional.empty(), data.freeUpSpace());
       disk.take(140);
-      assertTrue(data.makeRoom().orElseThrow().contains("cannot allocate its next WAL file"));
+      assertTrue(data.freeUpSpace().orElseThrow().contains("cannot allocate its next WAL file"));
       assertEquals(3, aside().size());
 
       disk.take(160);
       assertFalse(data.copyWouldEvict(20 << 20), "no kubelet watches this disk");
-      assertTrue(data.makeRoom().orElseThrow().contains("old data"));
+      assertTrue(data.freeUpSpace().orElseThrow().contains("old data"));
       assertEquals(3, aside().size(), "a few bytes would not help etcd");
 
       disk.take(145);
       Files.write(files.aside().resolve("20260101T000002Z-removed/db"), new byte[10 << 20]);
-      assertFalse(data.makeRoom().orElseThrow().contains("old data"));
+      assertFalse(data.freeUpSpace().orElseThrow().contains("old data"));
       assertEquals(List.of("20260101T000001Z-corrupt", "20260101T000003Z-removed"), aside());
     }
   }

@@ -46,9 +46,9 @@ class TailKeeperTest {
     log = new LogBuilder(Files.createDirectories(dir.resolve("member/wal"))).begin();
   }
 
-  private TailKeeper keeper(CopySpace room) {
+  private TailKeeper keeper(CopySpace space) {
     Clock clock = Clock.fixed(Instant.parse("2026-01-31T23:59:59Z"), ZoneOffset.UTC);
-    return new TailKeeper(files, clock, room);
+    return new TailKeeper(files, clock, space);
   }
 
   private void keep() throws Exception {
@@ -234,7 +234,7 @@ class TailKeeperTest {
   }
 
   @Test
-  void nothingIsChangedWithoutRoomForTheCopy() throws Exception {
+  void nothingIsChangedWithoutSpaceForTheCopy() throws Exception {
     log.entry(1, 1, "a").state(1, 0);
     int used = log.size();
     log.zeros(ZEROS).segment(0, 0);

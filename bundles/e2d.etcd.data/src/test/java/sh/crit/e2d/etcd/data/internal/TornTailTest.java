@@ -43,9 +43,9 @@ class TornTailTest {
     log = new LogBuilder(Files.createDirectories(dir.resolve("member/wal"))).begin();
   }
 
-  private void keep(CopySpace room) throws Exception {
+  private void keep(CopySpace space) throws Exception {
     Clock clock = Clock.fixed(Instant.parse("2026-01-31T23:59:59Z"), ZoneOffset.UTC);
-    new TailKeeper(files, clock, room).keep();
+    new TailKeeper(files, clock, space).keep();
   }
 
   private void keep() throws Exception {
@@ -244,7 +244,7 @@ class TornTailTest {
   }
 
   @Test
-  void nothingIsCutWithoutRoomForTheCopy() throws Exception {
+  void nothingIsCutWithoutSpaceForTheCopy() throws Exception {
     tornAfter(700);
     log.zeros(ZEROS).segment(0, 0);
     byte[] before = last();

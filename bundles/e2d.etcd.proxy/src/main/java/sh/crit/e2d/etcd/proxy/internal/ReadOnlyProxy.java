@@ -61,7 +61,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
   private final BooleanSupplier admitted;
   private final Map<Socket, Http2Relay> relays = new ConcurrentHashMap<>();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final Semaphore room = new Semaphore(MAX_CONNECTIONS);
+  private final Semaphore space = new Semaphore(MAX_CONNECTIONS);
   private final Map<String, SSLContext> toEtcd = new HashMap<>();
   private final ThreadFactory threads = DaemonThreads.named("e2d-read-only");
   private final Thread acceptor = threads.newThread(this::acceptAll);
@@ -117,7 +117,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
     try (listener) {
       while (true) {
         Socket client = listener.accept();
-        if (room.tryAcquire()) {
+        if (space.tryAcquire()) {
           sockets.add(client);
           threads.newThread(() -> serve(client)).start();
         } else {
@@ -144,7 +144,7 @@ public final class ReadOnlyProxy implements AutoCloseable {
       LOGGER.debug("the connection of a client has ended: {}", e.getMessage());
     } finally {
       end(plain);
-      room.release();
+      space.release();
     }
   }
 

@@ -122,7 +122,7 @@ final class LeaseExpiry {
     Path workDir = workDir(order);
     try (RestoreDirectory temporary = RestoreDirectory.beside(workDir)) {
       // Initial members may have different quotas, so none decides whether old revisions stay.
-      OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_ROOM;
+      OldRevisions old = restorer.bumps(order) ? OldRevisions.DROP : OldRevisions.KEEP_IF_SPACE;
       Optional<DirectWriter> known =
           writers.open(order.database(), workDir.getParent(), Long.MAX_VALUE, false, share -> {});
       if (known.isEmpty()) {

@@ -99,7 +99,7 @@ final class MemberRestorer {
     requireReadable(order);
     PeerNames.require(order.initialMembers(), order.name());
     try (RestoreDirectory temporary = RestoreDirectory.beside(into)) {
-      requireRoom(order, into);
+      requireSpace(order, into);
       boolean bump =
           order.revision() == 0 && order.bumpRevision() > 0 && tool.bumps(into.getParent());
       Path restored = temporary.product().resolve("member/snap/db");
@@ -116,7 +116,7 @@ final class MemberRestorer {
       }
       // An alarm names members of the former cluster, and would make the new one refuse writes.
       if (cleared(order, restored, "alarm")) {
-        makeRoom(order, tool, temporary.product());
+        freeUpSpace(order, tool, temporary.product());
       }
       adapt(order, new NodeFiles(temporary.product()));
       temporary.deliver();
@@ -188,10 +188,10 @@ final class MemberRestorer {
    * Defragments the database: etcd compares the size of the file with its quota, and would raise
    * the alarm again at the first write.
    */
-  private void makeRoom(Order order, RestoreTool tool, Path data)
+  private void freeUpSpace(Order order, RestoreTool tool, Path data)
       throws E2dException, InterruptedException {
-    boolean room = space.at(data) > order.database().toFile().length() + FULL;
-    boolean done = room && tool.defragment(data).succeeded();
+    boolean fits = space.at(data) > order.database().toFile().length() + FULL;
+    boolean done = fits && tool.defragment(data).succeeded();
     LOGGER
         .atInfo()
         .addKeyValue("database", order.database())
@@ -205,7 +205,7 @@ final class MemberRestorer {
   }
 
   /** A restore that filled the disk would stop the etcd that still uses it. */
-  private void requireRoom(Order order, Path into) throws E2dException, IOException {
+  private void requireSpace(Order order, Path into) throws E2dException, IOException {
     long needed = Files.size(order.database()) + DiskReserve.TO_BEGIN;
     long free = space.at(into.getParent());
     if (free < needed) {

@@ -63,8 +63,8 @@ record ToolRun(int exitCode, String output) {
       // Reads only what is available, because a blocking read ignores interrupts.
       for (int ready = output.available(); ready > 0; ready = output.available()) {
         byte[] bytes = output.readNBytes(Math.min(ready, CHUNK));
-        int room = Math.max(0, Math.min(bytes.length, KEPT_BYTES - text.length()));
-        text.append(new String(bytes, 0, room, StandardCharsets.ISO_8859_1));
+        int space = Math.max(0, Math.min(bytes.length, KEPT_BYTES - text.length()));
+        text.append(new String(bytes, 0, space, StandardCharsets.ISO_8859_1));
       }
       if (ended) {
         return new ToolRun(process.exitValue(), text.toString());

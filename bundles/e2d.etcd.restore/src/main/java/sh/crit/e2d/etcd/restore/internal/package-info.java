@@ -6,9 +6,10 @@
  * creates a member of the same new cluster.
  *
  * <ol>
- *   <li>Before the tool runs, the target must be free, and the disk must have room for the database
- *       and a fresh log: a full disk would stop the etcd that still uses it. A database without
- *       etcd's hash must have all pages of a bbolt file, because the tool accepts a truncated one.
+ *   <li>Before the tool runs, the target must be free, and the disk must have space for the
+ *       database and a fresh log: a full disk would stop the etcd that still uses it. A database
+ *       without etcd's hash must have all pages of a bbolt file, because the tool accepts a
+ *       truncated one.
  *   <li>The tool writes to a directory of its own beside the target ({@link RestoreDirectory}).
  *   <li>Alarms are removed from the data. With a restored NOSPACE alarm etcd would refuse every
  *       write.

@@ -27,16 +27,16 @@ final class EtcdPreflight {
   private static final String OPERATION = "etcd.start";
 
   private final EtcdSettings settings;
-  private final StartSpace room;
+  private final StartSpace space;
 
-  EtcdPreflight(EtcdSettings settings, StartSpace room) {
+  EtcdPreflight(EtcdSettings settings, StartSpace space) {
     this.settings = settings;
-    this.room = room;
+    this.space = space;
   }
 
   /**
    * Checks data directory, free space, PEM files and addresses, and creates the data directory if
-   * missing. Removes the remains of a defragmentation, which take room and hold the database.
+   * missing. Removes the remains of a defragmentation, which take space and hold the database.
    *
    * @throws E2dException PRECONDITION_FAILED, STORAGE_UNUSABLE, ADDRESS_IN_USE, BAD_CONFIGURATION,
    *     REFUSED_FOR_NOW
@@ -55,7 +55,7 @@ final class EtcdPreflight {
           e);
     }
     OfflineDefragmenter.tidy(settings.files());
-    room.mustSufficeFor(launch.mode());
+    space.mustSufficeFor(launch.mode());
     settings.server().mustBeReadable();
     settings.peer().mustBeReadable();
     listenable("listen.client", settings.listenClient());

@@ -57,7 +57,7 @@ final class EtcdPrograms implements EtcdProgram {
    * @param running the process ID of the running etcd, 0 if none runs
    */
   EtcdPrograms(
-      EtcdSettings settings, SearchPath searchPath, StartSpace room, LongSupplier running) {
+      EtcdSettings settings, SearchPath searchPath, StartSpace space, LongSupplier running) {
     this.settings = settings;
     this.choice = new FlagChoice(settings);
     this.running = running;
@@ -67,9 +67,9 @@ final class EtcdPrograms implements EtcdProgram {
     this.selector = new EtcdSelector(settings.files(), locator);
     this.adoption = new Adoption(settings, selector, running);
     this.launch = new RunningLaunch(settings.files().etcdLaunch());
-    this.former = new FormerProgram(settings, room, selector, launch);
+    this.former = new FormerProgram(settings, space, selector, launch);
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
-    this.defragmenter = new OfflineDefragmenter(settings.files(), selector, room);
+    this.defragmenter = new OfflineDefragmenter(settings.files(), selector, space);
   }
 
   EtcdSelector selector() {

@@ -24,7 +24,7 @@ final class EtcdStarter {
   private final EtcdPrograms program;
   private final Launcher launcher;
   private final LogFiles logs;
-  private final StartSpace room;
+  private final StartSpace space;
   private final ReadOnlyPort readOnly;
   private final EtcdRecord record;
   private final TailKeeper tail;
@@ -36,20 +36,20 @@ final class EtcdStarter {
       EtcdPrograms program,
       Launcher launcher,
       LogFiles logs,
-      StartSpace room,
+      StartSpace space,
       ReadOnlyPort readOnly) {
     this.settings = settings;
     this.program = program;
     this.launcher = launcher;
     this.logs = logs;
-    this.room = room;
+    this.space = space;
     this.readOnly = readOnly;
     this.record = new EtcdRecord(settings.files());
     this.tail =
         new TailKeeper(
             settings.files(),
             Clock.systemUTC(),
-            (dir, size) -> room.mustSufficeForCopy("a copy of the end of etcd's log", dir, size));
+            (dir, size) -> space.mustSufficeForCopy("a copy of the end of etcd's log", dir, size));
   }
 
   /** Checks that etcd can start on this machine, and returns the program to start. */
@@ -64,7 +64,7 @@ final class EtcdStarter {
           case JOIN -> selector.joining(launch.clusterVersion());
           case RESTART, RECOVER -> selector.nextOnData();
         };
-    new EtcdPreflight(settings, room).check(launch);
+    new EtcdPreflight(settings, space).check(launch);
     record.mustBeWritable();
     program.adoption().beforeStart(launch.mode());
     program.chooseFlags(binary, launch.mode());

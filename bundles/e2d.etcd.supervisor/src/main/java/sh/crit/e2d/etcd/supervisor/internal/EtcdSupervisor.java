@@ -50,7 +50,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   private final ProcessFinder finder;
   private final EtcdRecord record;
   private final RestartFile restart;
-  private final StartSpace room;
+  private final StartSpace startSpace;
   private final Preparation preparation;
   private final ReadOnlyPort readOnly;
   private final RejectedClients rejected;
@@ -85,10 +85,10 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
     this.finder = new ProcessFinder(settings.files());
     this.record = new EtcdRecord(settings.files());
-    this.room = new StartSpace(settings.files(), space);
-    this.program = new EtcdPrograms(settings, searchPath, room, () -> state().pid());
+    this.startSpace = new StartSpace(settings.files(), space);
+    this.program = new EtcdPrograms(settings, searchPath, startSpace, () -> state().pid());
     this.starter =
-        new EtcdStarter(settings, program, new Launcher(searchPath), logs, room, readOnly);
+        new EtcdStarter(settings, program, new Launcher(searchPath), logs, startSpace, readOnly);
     this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
     Optional<ProcessHandle> running = finder.find();
     if (running.isPresent() && !RecoveryJump.endsLeftover(settings.files(), running.get())) {
@@ -340,7 +340,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
             process,
             logs,
             line -> rejected.logged(line.message(), line.fields()),
-            room::exhausted,
+            startSpace::exhausted,
             listeners::tell,
             restart::touch,
             exit -> ended(process.pid(), exit));

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** Keeps the program of the running etcd, so that the node can return to it. */
 record FormerProgram(
-    EtcdSettings settings, StartSpace room, EtcdSelector selector, RunningLaunch launch) {
+    EtcdSettings settings, StartSpace space, EtcdSelector selector, RunningLaunch launch) {
   private static final Logger LOGGER = LoggerFactory.getLogger(FormerProgram.class);
 
   /** See {@link EtcdProgram#keep}. */
@@ -73,7 +73,7 @@ record FormerProgram(
     Path program = Path.of("/proc", Long.toString(pid), "exe");
     try {
       Files.createDirectories(file.getParent(), Permissions.OWNER_DIRECTORY);
-      room.mustSufficeForCopy(
+      space.mustSufficeForCopy(
           "a copy of the running etcd binary", file.getParent(), Files.size(program));
       try {
         Files.copy(program, fresh, StandardCopyOption.REPLACE_EXISTING);

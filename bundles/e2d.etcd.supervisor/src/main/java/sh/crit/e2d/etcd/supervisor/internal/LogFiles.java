@@ -65,7 +65,7 @@ final class LogFiles {
   }
 
   /**
-   * Without room for a copy, the file is truncated without one, because it must not grow further.
+   * Without space for a copy, the file is truncated without one, because it must not grow further.
    */
   private void copyAside(FileChannel from, LogTail tail, Runnable drain) {
     try {

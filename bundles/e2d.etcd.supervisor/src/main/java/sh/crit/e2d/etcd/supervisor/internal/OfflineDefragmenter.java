@@ -50,13 +50,13 @@ final class OfflineDefragmenter implements Defragmenter {
 
   private final NodeFiles files;
   private final EtcdSelector selector;
-  private final StartSpace room;
+  private final StartSpace space;
   private volatile Optional<String> abandoned = Optional.empty();
 
-  OfflineDefragmenter(NodeFiles files, EtcdSelector selector, StartSpace room) {
+  OfflineDefragmenter(NodeFiles files, EtcdSelector selector, StartSpace space) {
     this.files = files;
     this.selector = selector;
-    this.room = room;
+    this.space = space;
   }
 
   /** Beside the database, because that directory may be on a disk of its own. */
@@ -92,7 +92,7 @@ final class OfflineDefragmenter implements Defragmenter {
   public void check(long inUse) throws E2dException {
     // The tool fills its pages to nine tenths.
     long size = inUse + inUse / 8 + STEP;
-    room.mustSufficeForCopy("a defragmented copy of the database", database().getParent(), size);
+    space.mustSufficeForCopy("a defragmented copy of the database", database().getParent(), size);
     // Throws if etcd's tool is missing.
     tool();
   }
@@ -169,7 +169,7 @@ final class OfflineDefragmenter implements Defragmenter {
           Files.readAllLines(output, StandardCharsets.ISO_8859_1).stream()
               .filter(line -> line.matches("(Error|Failed|panic).*"))
               .findFirst()
-              .or(room::exhausted)
+              .or(space::exhausted)
               .orElse("exit code " + process.exitValue());
       throw failure(ErrorCode.FAILED, tool.getFileName() + " failed: " + said, null);
     }

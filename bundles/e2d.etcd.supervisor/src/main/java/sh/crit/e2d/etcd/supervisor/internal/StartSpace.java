@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Checks whether etcd has room to write. If the free space is unknown, etcd is started and finds
+ * Checks whether etcd has space to write. If the free space is unknown, etcd is started and finds
  * out by itself.
  *
  * <p>On a full disk etcd cannot even log why it ends, so the appliance checks.
@@ -35,14 +35,14 @@ final class StartSpace {
     this.space = space;
   }
 
-  /** The place with the least room. */
+  /** The place with the least space. */
   private record LeastSpace(Path directory, long bytes) {}
 
   /**
    * Refuses a start that would fill the disk.
    *
    * @throws E2dException STORAGE_UNUSABLE with the free and the needed space; the same start
-   *     succeeds once there is room
+   *     succeeds once there is space
    */
   void mustSufficeFor(EtcdLaunch.Mode mode) throws E2dException {
     long needed = mode.continues() ? TO_RUN : DiskReserve.TO_BEGIN;
@@ -53,8 +53,8 @@ final class StartSpace {
   }
 
   /**
-   * As in {@link sh.crit.e2d.etcd.data.internal.CopySpace}; etcd still needs room to run beside the
-   * copy.
+   * As in {@link sh.crit.e2d.etcd.data.internal.CopySpace}; etcd still needs space to run beside
+   * the copy.
    */
   void mustSufficeForCopy(String what, Path directory, long size) throws E2dException {
     long bytes = space.at(directory);

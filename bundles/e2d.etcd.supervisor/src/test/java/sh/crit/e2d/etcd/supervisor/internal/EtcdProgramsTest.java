@@ -122,9 +122,9 @@ class EtcdProgramsTest {
   }
 
   private EtcdPrograms program(long running) throws Exception {
-    StartSpace room = new StartSpace(node.files, node.space);
+    StartSpace space = new StartSpace(node.files, node.space);
     return new EtcdPrograms(
-        node.settings(), SearchPath.parse(System.getenv("PATH")), room, () -> running);
+        node.settings(), SearchPath.parse(System.getenv("PATH")), space, () -> running);
   }
 
   private static X509Certificate certificate(Path file) throws Exception {

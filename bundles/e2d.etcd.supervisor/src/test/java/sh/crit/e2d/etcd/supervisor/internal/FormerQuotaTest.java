@@ -19,7 +19,7 @@ class FormerQuotaTest {
   @ParameterizedTest
   @CsvSource({
     "100, 900, 200, 900", // lowered below the database
-    "100, 900, 50, 100", // lowered, and there is room
+    "100, 900, 50, 100", // lowered, and there is space
     "100, , 200, ", // the first quota, below the database
     ", 9000000000, 3000000000, 9000000000", // the line was deleted
     "100, -1, 200, -1", // there was none

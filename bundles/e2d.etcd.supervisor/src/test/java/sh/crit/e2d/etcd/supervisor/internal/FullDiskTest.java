@@ -46,8 +46,8 @@ class FullDiskTest {
   }
 
   @Test
-  void reportsAFullDiskAndStartsAgainWhenThereIsRoom() throws Exception {
-    // Room for two files of its log. With less, etcd's own attempts leave no room for its log
+  void reportsAFullDiskAndStartsAgainWhenThereIsSpace() throws Exception {
+    // Space for two files of its log. With less, etcd's own attempts leave no space for its log
     // lines.
     disk = TinyDisk.of(160, dir);
     node = new TestNode("a", disk.root().resolve("data"));
@@ -134,7 +134,7 @@ class FullDiskTest {
   }
 
   @Test
-  void aBootstrapNeedsRoomForTheFirstFileOfItsLog() throws Exception {
+  void aBootstrapNeedsSpaceForTheFirstFileOfItsLog() throws Exception {
     disk = TinyDisk.of(40, dir);
     node = new TestNode("a", disk.root().resolve("data"));
 
@@ -192,7 +192,7 @@ class FullDiskTest {
   @Test
   void stopsAnEtcdThatCannotBeRecorded() throws Exception {
     node = new TestNode("a", dir.resolve("data"));
-    // A directory takes the record's place, but there is room beside it.
+    // A directory takes the record's place, but there is space beside it.
     Files.createDirectories(node.files.etcdPid().resolve("in-the-way"));
     EtcdSupervisor supervisor = node.supervisor();
 

@@ -252,7 +252,7 @@ class RecoverTest {
   }
 
   @Test
-  void isRefusedWithoutRoomForTheCopy() throws Exception {
+  void isRefusedWithoutSpaceForTheCopy() throws Exception {
     node.space = path -> 8L * 1024 * 1024;
     EtcdSupervisor supervisor = node.supervisor();
 

@@ -74,8 +74,8 @@ class UpgradeSnapshotTest {
     private static final SearchPath PATH = SearchPath.parse(System.getenv("PATH"));
 
     EtcdPrograms programs() throws Exception {
-      StartSpace room = new StartSpace(node.files, node.space);
-      return new EtcdPrograms(node.settings(), PATH, room, () -> 0);
+      StartSpace space = new StartSpace(node.files, node.space);
+      return new EtcdPrograms(node.settings(), PATH, space, () -> 0);
     }
 
     EtcdBinary next() throws Exception {

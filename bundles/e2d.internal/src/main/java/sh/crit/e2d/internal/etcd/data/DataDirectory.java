@@ -39,12 +39,12 @@ public interface DataDirectory {
   Path moveAside(String reason) throws E2dException;
 
   /**
-   * Deletes data that was moved aside if etcd needs its room, except for the newest of each reason.
-   * It may be called during the other methods.
+   * Deletes data that was moved aside if etcd needs its space, except for the newest of each
+   * reason. It may be called during the other methods.
    *
-   * @return a warning if too little room is left, with the same text while that lasts
+   * @return a warning if too little space is left, with the same text while that lasts
    */
-  Optional<String> makeRoom();
+  Optional<String> freeUpSpace();
 
   /** Whether a copy of so many bytes would fill the disk so far that a kubelet evicts pods. */
   boolean copyWouldEvict(long bytes);

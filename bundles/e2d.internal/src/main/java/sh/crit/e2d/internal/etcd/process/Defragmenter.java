@@ -15,7 +15,7 @@ public interface Defragmenter {
    * Checks, while etcd may still run, that {@link #run} has all that it needs. Changes nothing.
    *
    * @param inUse the bytes of the database that will remain
-   * @throws E2dException STORAGE_UNUSABLE without room for a copy, else ETCD_MISSING without the
+   * @throws E2dException STORAGE_UNUSABLE without space for a copy, else ETCD_MISSING without the
    *     tool
    */
   void check(long inUse) throws E2dException;

@@ -45,7 +45,7 @@ public interface DatabaseWriter extends EtcdChanges.Replay {
      * differ.
      */
     DROP,
-    /** They are kept if the database then leaves room in the quota of this node's etcd. */
-    KEEP_IF_ROOM
+    /** They are kept if the database then leaves space in the quota of this node's etcd. */
+    KEEP_IF_SPACE
   }
 }

@@ -29,7 +29,7 @@ public interface MemberRemains extends AutoCloseable {
 
   /**
    * Applies the committed requests that are only in the log to a copy of the database, which takes
-   * the time and the room of that copy. The member's etcd must be stopped.
+   * the time and the space of that copy. The member's etcd must be stopped.
    *
    * @return empty if the database lacks none
    */

@@ -80,7 +80,8 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
     }
 
     /**
-     * Begins a revision that a restore needs, which may use more of the room that is kept for etcd.
+     * Begins a revision that a restore needs, which may use more of the space that is kept for
+     * etcd.
      */
     public static Builder forRepair(Path directory) {
       return new Builder(DiskReserve.forRepair(directory));

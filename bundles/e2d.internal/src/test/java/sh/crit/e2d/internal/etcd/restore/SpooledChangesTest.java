@@ -49,7 +49,7 @@ class SpooledChangesTest {
   }
 
   @Test
-  void theLastRoomOfTheDiskIsLeftToEtcd() {
+  void theLastSpaceOfTheDiskIsLeftToEtcd() {
     E2dException refused = assertThrows(E2dException.class, () -> built(20 << 20));
 
     assertEquals(ErrorCode.STORAGE_UNUSABLE, refused.code());

@@ -3,7 +3,7 @@ package sh.crit.e2d.keyspace.internal.deletions;
 import java.time.Duration;
 
 /**
- * Sums up deletions, in the same room for one key as for a million.
+ * Sums up deletions, in the same space for one key as for a million.
  *
  * @param prefix what the paths of all these keys begin with
  * @param first the first revision

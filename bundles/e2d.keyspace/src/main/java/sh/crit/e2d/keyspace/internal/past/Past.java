@@ -67,7 +67,7 @@ public interface Past {
      * Returns the keys that existed at exactly this revision. The result outlives this reading.
      *
      * @throws E2dException NOT_FOUND, with the nearest states that exist; STORAGE_UNUSABLE if the
-     *     disk has no room to spare
+     *     disk has no space to spare
      */
     KeyState state(Predicate<Bytes> keys, long revision) throws E2dException;
 

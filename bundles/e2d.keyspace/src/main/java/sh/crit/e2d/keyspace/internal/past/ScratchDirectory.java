@@ -36,7 +36,7 @@ record ScratchDirectory(Path path, FreeSpace space) {
     }
   }
 
-  /** Creates a file that only its owner can read, if there is room for so many bytes. */
+  /** Creates a file that only its owner can read, if there is space for so many bytes. */
   ScratchFile named(long bytes) throws IOException {
     ScratchFile.Disk disk = disk(bytes);
     disk.reserve().require(bytes, 0);

@@ -111,7 +111,7 @@ final class Undeleter implements Undeletions, AutoCloseable {
   private PreparedOperation review(
       KeptPlan plan, LiveKeys live, Target target, Consumer<String> progress) throws E2dException {
     Survey survey = plan.survey();
-    requireRoom(plan, target);
+    requireSpace(plan, target);
     List<String> lacking = new Containers(survey).check(live);
     Review review;
     try (Past.Reading now = upTo(target.revision(), progress)) {
@@ -130,11 +130,11 @@ final class Undeleter implements Undeletions, AutoCloseable {
         () -> alone(() -> run(plan, review, target, progress)));
   }
 
-  private static void requireRoom(KeptPlan plan, Target target) throws E2dException {
-    if (plan.survey().growth() > target.room()) {
+  private static void requireSpace(KeptPlan plan, Target target) throws E2dException {
+    if (plan.survey().growth() > target.space()) {
       throw Undeletion.refused(
           "the keys may need %s, and the database has %s free below its quota; select fewer keys, or raise quota-backend-bytes in etcd.flags"
-              .formatted(HumanText.size(plan.survey().growth()), HumanText.size(target.room())));
+              .formatted(HumanText.size(plan.survey().growth()), HumanText.size(target.space())));
     }
   }
 

@@ -38,7 +38,7 @@ final class GrowthWarning {
   /** Old revisions get less time, because a compaction may free them. */
   private static final long WRITES_FILL_SECONDS = Duration.ofMinutes(10).toSeconds();
 
-  /** Less is no flood, however little room is left. */
+  /** Less is no flood, however little space is left. */
   private static final long QUOTA_FILLS_SECONDS = Duration.ofHours(6).toSeconds();
 
   private static final Duration BETWEEN_COUNTS = Duration.ofMinutes(10);

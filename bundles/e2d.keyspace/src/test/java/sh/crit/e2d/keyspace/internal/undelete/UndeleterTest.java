@@ -58,7 +58,7 @@ class UndeleterTest {
   private final List<MassDeletionView> events = new ArrayList<>();
   private Undeleter undeleter = undeleter(keys);
   private Consumer<String> progress = line -> {};
-  private long room = Long.MAX_VALUE;
+  private long space = Long.MAX_VALUE;
 
   @BeforeAll
   static void start() throws IOException {
@@ -134,7 +134,7 @@ class UndeleterTest {
   private PreparedOperation prepare(String flags, boolean confirming) throws E2dException {
     Undelete operation = (Undelete) Operation.of(Operation.Kind.UNDELETE, flags, "").intent();
     return undeleter.prepare(
-        operation, confirming, new Undeletions.Target(1, revision(), urls, room), progress);
+        operation, confirming, new Undeletions.Target(1, revision(), urls, space), progress);
   }
 
   private String plan(String flags) throws E2dException {
@@ -183,7 +183,7 @@ class UndeleterTest {
       bench.write("/k/ranges/serviceips", "/k/namespaces/n", "a=1");
       bench.compact();
       Undeletions.Target target =
-          new Undeletions.Target(2, before, List.of(bench.etcd.clientUrl), room);
+          new Undeletions.Target(2, before, List.of(bench.etcd.clientUrl), space);
       Undelete operation = new Undelete("", "/k/", "", "", false, "" + before, false, "");
       assertSays(
           "restores 1 key: «/k/namespaces/n»",
@@ -302,7 +302,7 @@ class UndeleterTest {
       long revision = bench.write("b=1", "a", "b=2");
       bench.compact();
       Undeletions.Target target =
-          new Undeletions.Target(2, revision, List.of(bench.etcd.clientUrl), room);
+          new Undeletions.Target(2, revision, List.of(bench.etcd.clientUrl), space);
       there
           .prepare(new Undelete("a", "", "", "", false, "", false, ""), false, target, progress)
           .action()
@@ -316,9 +316,9 @@ class UndeleterTest {
   void requestsStayWithinTheLimitsOfEtcd() throws E2dException {
     String large = "x".repeat(5000);
     write("/q/a=" + large, "/q/b=" + large, "/q/a", "/q/b");
-    room = 9000;
+    space = 9000;
     assertRefused("quota", "--prefix=/q/");
-    room = Long.MAX_VALUE;
+    space = Long.MAX_VALUE;
     assertSays("restored 2 keys", confirm("--prefix=/q/"));
   }
 
@@ -486,7 +486,7 @@ class UndeleterTest {
   void aNodeThatLacksTheLatestChangesDoesNotChooseAnOlderDeletion() {
     write("stale=1", "stale");
     Undelete operation = new Undelete("stale", "", "", "", false, "", false, "");
-    Undeletions.Target ahead = new Undeletions.Target(1, revision() + 100, urls, room);
+    Undeletions.Target ahead = new Undeletions.Target(1, revision() + 100, urls, space);
     assertSays(
         "behind the cluster",
         assertThrows(E2dException.class, () -> undeleter.prepare(operation, false, ahead, progress))

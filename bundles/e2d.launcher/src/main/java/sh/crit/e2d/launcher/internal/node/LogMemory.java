@@ -18,10 +18,10 @@ import sh.crit.e2d.internal.runtime.RecentLog;
 
 /**
  * Keeps the end of the log for reports and commands, because standard output cannot be read back.
- * Entries below INFO have room of their own, so that they displace no others. Any thread.
+ * Entries below INFO have space of their own, so that they displace no others. Any thread.
  */
 final class LogMemory implements RecentLog {
-  private static final int ROOM = 256 << 10;
+  private static final int SPACE = 256 << 10;
   private static final int MAX_ENTRY_LENGTH = 16 << 10;
 
   private final Ring usual = new Ring();
@@ -35,7 +35,7 @@ final class LogMemory implements RecentLog {
     void add(LogLine entry) {
       entries.addLast(entry);
       size += entry.text().length() + 1;
-      while (size > ROOM) {
+      while (size > SPACE) {
         size -= entries.removeFirst().text().length() + 1;
       }
     }

@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.runtime.SideChannel;
  * nobody reads or a disk that hangs stops nothing else. Any thread.
  */
 final class LogQueues implements WarningSource {
-  private static final long ROOM = 2 << 20;
+  private static final long SPACE = 2 << 20;
 
   /** What a waiting line costs in memory beside its text. */
   private static final int OVERHEAD = 100;
@@ -43,7 +43,7 @@ final class LogQueues implements WarningSource {
 
   private SideChannel channel(String name, String remedy) {
     SideChannel channel =
-        new SideChannel(new SideChannel.Setup(name, remedy, "e2d-log", ROOM, patience), gap);
+        new SideChannel(new SideChannel.Setup(name, remedy, "e2d-log", SPACE, patience), gap);
     channels.add(channel);
     return channel;
   }

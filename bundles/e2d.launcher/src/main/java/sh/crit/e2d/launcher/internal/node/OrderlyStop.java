@@ -44,7 +44,7 @@ final class OrderlyStop {
    * Called by signal handlers.
    */
   void request(String why) {
-    // The time at which the signal came, not the one at which the first handler made room.
+    // The time at which the signal came, not the one at which the first handler made space.
     request(why, System.nanoTime());
   }
 

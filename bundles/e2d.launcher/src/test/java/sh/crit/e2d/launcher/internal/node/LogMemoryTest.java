@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.runtime.NodeLog.LoggerLevel;
 
 class LogMemoryTest {
   @Test
-  void keepsTheLastEntriesWithinItsRoom() {
+  void keepsTheLastEntriesWithinItsSpace() {
     LogMemory memory = new LogMemory();
     for (int i = 0; i < 100; i++) {
       memory.add(Instant.EPOCH, Level.INFO, "a", "entry " + i + " ".repeat(300_000) + "\n");

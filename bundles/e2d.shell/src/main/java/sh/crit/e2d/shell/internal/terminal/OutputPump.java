@@ -80,7 +80,7 @@ final class OutputPump extends OutputStream {
     thread.join();
   }
 
-  /** An interrupted thread may still add its last few lines as long as there is room. */
+  /** An interrupted thread may still add its last few lines as long as there is space. */
   private void put(byte[] bytes) throws IOException {
     if (queue.offer(bytes)) {
       return;

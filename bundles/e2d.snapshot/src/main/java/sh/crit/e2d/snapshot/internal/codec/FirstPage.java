@@ -43,7 +43,7 @@ public final class FirstPage {
     return pageSize() > 0 && pages() > bytes / pageSize();
   }
 
-  /** Cuts off the room that bbolt has set aside. Either of its two meta pages may be the newer. */
+  /** Cuts off the space that bbolt has set aside. Either of its two meta pages may be the newer. */
   public static void trim(FileChannel database) throws IOException {
     FirstPage first = at(database, 0);
     FirstPage second = at(database, first.pageSize());

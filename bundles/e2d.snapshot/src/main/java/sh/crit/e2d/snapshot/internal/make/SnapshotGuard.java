@@ -25,7 +25,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * that it frees, and a defragmentation or a growing map waits with all locks.
  *
  * <p>When the member has waited for the store for a moment, the rest is spooled to a file. Without
- * room for that, the backup goes on at the pace of the store for as long as it does no harm,
+ * space for that, the backup goes on at the pace of the store for as long as it does no harm,
  * because a cluster with a small disk and a slow line needs backups too. Spooled or not, a snapshot
  * is aborted when the database has grown during it by half of the space that the quota had left.
  */
@@ -61,7 +61,7 @@ public final class SnapshotGuard {
 
   private final SpooledSnapshot snapshot;
   private final Failures.Attempt<MemberStatus> status;
-  private final Room room;
+  private final SpoolSpace space;
 
   private Duration open = Duration.ZERO;
   private volatile Duration waited = Duration.ZERO;
@@ -75,15 +75,15 @@ public final class SnapshotGuard {
    * @param spare how many bytes may still be written there
    * @param forStore how many of them the backup itself may need
    */
-  record Room(Path directory, LongSupplier spare, long forStore) {}
+  record SpoolSpace(Path directory, LongSupplier spare, long forStore) {}
 
   /**
    * @param status asks the member that sends the snapshot
    */
-  SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<MemberStatus> status, Room room) {
+  SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<MemberStatus> status, SpoolSpace space) {
     this.snapshot = snapshot;
     this.status = status;
-    this.room = room;
+    this.space = space;
   }
 
   /**
@@ -104,7 +104,7 @@ public final class SnapshotGuard {
         new SnapshotGuard(
             snapshot,
             () -> member.cluster().status(endpoint, SUSPECT),
-            new Room(
+            new SpoolSpace(
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
                 shared ? bytes : 0));
@@ -128,21 +128,21 @@ public final class SnapshotGuard {
   }
 
   /**
-   * Spools the rest when that is due and fits, and frees the room if etcd needs it. Returns whether
-   * to go on.
+   * Spools the rest when that is due and fits, and frees the space if etcd needs it. Returns
+   * whether to go on.
    */
   boolean tendSpool() {
     if (snapshot.isSpooled()) {
-      if (snapshot.held() > 0 && room.spare().getAsLong() <= 0) {
-        giveWay("the disk of " + room.directory() + " is filling up; free some space");
+      if (snapshot.held() > 0 && space.spare().getAsLong() <= 0) {
+        giveWay("the disk of " + space.directory() + " is filling up; free some space");
       }
       return snapshot.held() > 0;
     }
     long rest = snapshot.outstanding();
     if (rest > 0
         && waited.compareTo(GRACE) >= 0
-        && room.spare().getAsLong() >= rest + room.forStore()) {
-      snapshot.spool(room.directory(), room.spare());
+        && space.spare().getAsLong() >= rest + space.forStore()) {
+      snapshot.spool(space.directory(), space.spare());
       return snapshot.isSpooled();
     }
     return rest > 0;
@@ -169,7 +169,7 @@ public final class SnapshotGuard {
     if (stalled.compareTo(STALL) >= 0) {
       return Optional.of(
           snapshot.isSpooled()
-              ? "the disk of " + room.directory() + " hangs"
+              ? "the disk of " + space.directory() + " hangs"
               : "the store has accepted no data for " + STALL.toSeconds() + " s" + remedy());
     }
     try {
@@ -220,7 +220,7 @@ public final class SnapshotGuard {
 
   private String remedy() {
     return "; free %s in %s, so that backups can be buffered there"
-        .formatted(HumanText.size(outstanding + room.forStore()), room.directory());
+        .formatted(HumanText.size(outstanding + space.forStore()), space.directory());
   }
 
   private void giveWay(String harm) {

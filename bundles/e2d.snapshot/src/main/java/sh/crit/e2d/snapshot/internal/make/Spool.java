@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 final class Spool implements AutoCloseable {
   private static final int BLOCK = 256 << 10;
 
-  /** Others write to the disk too, so its room is checked after so many bytes. */
+  /** Others write to the disk too, so its space is checked after so many bytes. */
   private static final int CHECK = 32 * BLOCK;
 
   private final FileChannel file;

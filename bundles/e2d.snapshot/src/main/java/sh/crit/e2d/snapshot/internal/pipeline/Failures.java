@@ -101,7 +101,7 @@ public final class Failures {
   }
 
   /**
-   * Whether the store has no room for more; disks and stores only tell that in words. A full disk
+   * Whether the store has no space for more; disks and stores only tell that in words. A full disk
    * of this machine, which a snapshot may need on its way, is reported as UNREACHABLE.
    */
   public static boolean isStoreFull(E2dException e) {
@@ -110,7 +110,7 @@ public final class Failures {
             .anyMatch(t -> FULL.matcher(String.valueOf(t.getMessage())).find());
   }
 
-  /** Whether a write was refused because it would take the room that is kept for etcd. */
+  /** Whether a write was refused because it would take the space that is kept for etcd. */
   public static boolean isReserved(E2dException e) {
     return Stream.iterate((Throwable) e, Objects::nonNull, Throwable::getCause)
         .anyMatch(DiskReserve.ReservedException.class::isInstance);

@@ -123,7 +123,7 @@ public final class BackupOffers implements Backups {
     }
   }
 
-  /** Frees the room of changes that were downloaded for a restore that has not come. */
+  /** Frees the space of changes that were downloaded for a restore that has not come. */
   public void tidy() {
     points.copies().tidy();
   }

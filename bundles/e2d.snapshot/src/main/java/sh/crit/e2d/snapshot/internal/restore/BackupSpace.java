@@ -26,7 +26,7 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
    * Checks the free space, as far as the size is known in advance.
    *
    * @param least the minimum size
-   * @param changes the room that the changes after the backup take while they are applied
+   * @param changes the space that the changes after the backup take while they are applied
    */
   void demand(long least, long changes) throws E2dException {
     require(all(least, changes), 0);
@@ -37,7 +37,7 @@ record BackupSpace(String backup, OptionalLong bytes, Path to, int copies, DiskR
     return reserve.balance(0) >= all(least, changes);
   }
 
-  /** Checks the room beside a database that was written, which changes may have made larger. */
+  /** Checks the space beside a database that was written, which changes may have made larger. */
   void demandBeside(long size) throws E2dException {
     require(beside(size), size);
   }

@@ -67,14 +67,14 @@ public record Fetcher(
 
   /** What a state is fetched for. */
   public enum Purpose {
-    /** Needs room for the data directory, and for a database without the expired leases. */
+    /** Needs space for the data directory, and for a database without the expired leases. */
     CLUSTER(2, OldRevisions.DROP),
     /** The same, where a lease whose ID was used again keeps its first time to live. */
     FIRST_TTL_CLUSTER(2, OldRevisions.DROP),
     /** The same as the first, for a file that the owner of a cluster restores. */
     EXPORT(2, OldRevisions.DROP),
     /** A data directory for a single etcd, in which people may look at earlier revisions. */
-    DIRECTORY(1, OldRevisions.KEEP_IF_ROOM),
+    DIRECTORY(1, OldRevisions.KEEP_IF_SPACE),
     /** A restore test checks every byte in the store, and spares the disk of the serving etcd. */
     TEST(2, OldRevisions.DROP);
 
@@ -146,19 +146,19 @@ public record Fetcher(
 
     long least = job.backup().stored().bytes();
     long changes = Replayer.bytes(point);
-    BackupSpace room = room(job, least, changes);
-    if (job.isTest() || !point.replays() || !room.fits(least, changes)) {
+    BackupSpace space = space(job, least, changes);
+    if (job.isTest() || !point.replays() || !space.fits(least, changes)) {
       replayer.copies().drop();
     }
-    room.demand(least, changes);
+    space.demand(least, changes);
     if (!point.replays()) {
-      return unpack(job, room, to);
+      return unpack(job, space, to);
     }
     Path base = job.beside(".base");
     remove(base);
     boolean whole = false;
     try {
-      Report backup = unpack(job, room, base);
+      Report backup = unpack(job, space, base);
       progress.accept(
           "backup "
               + job.backup().id()
@@ -166,7 +166,7 @@ public record Fetcher(
               + point.revision());
       DbDigest result = applied(job, base, backup.database());
       discard(base, purpose);
-      room.demandBeside(result.bytes());
+      space.demandBeside(result.bytes());
       whole = true;
       return backup.with(result);
     } finally {
@@ -178,9 +178,9 @@ public record Fetcher(
   }
 
   /**
-   * A test spares etcd's room. So do a file and a directory, unless etcd is down and needs them.
+   * A test spares etcd's space. So do a file and a directory, unless etcd is down and needs them.
    */
-  private BackupSpace room(Job job, long least, long changes) {
+  private BackupSpace space(Job job, long least, long changes) {
     Path directory = job.to().toAbsolutePath().getParent();
     int copies = job.purpose().spare;
     BackupSpace repair =
@@ -192,7 +192,7 @@ public record Fetcher(
     return disks
         .reserve(directory, database)
         .map(reserve -> BackupSpace.of(job.backup(), job.to(), copies, reserve))
-        .filter(room -> job.isTest() || room.fits(least, changes) || disks.mayServe())
+        .filter(space -> job.isTest() || space.fits(least, changes) || disks.mayServe())
         .orElse(repair);
   }
 
@@ -205,7 +205,7 @@ public record Fetcher(
   }
 
   /**
-   * Checks that {@link #fetch} would have enough room after the existing data is deleted.
+   * Checks that {@link #fetch} would have enough space after the existing data is deleted.
    *
    * @param changes the stored size of the changes after the backup; empty if none are included
    */
@@ -219,22 +219,22 @@ public record Fetcher(
     } catch (IOException e) {
       throw unusable(to, "cannot be examined", e);
     }
-    BackupSpace room = BackupSpace.of(backup, to, spare, DiskReserve.forRepair(to));
-    if (!room.fits(size, more)) {
+    BackupSpace space = BackupSpace.of(backup, to, spare, DiskReserve.forRepair(to));
+    if (!space.fits(size, more)) {
       replayer.copies().drop();
     }
-    room.demand(size, more);
+    space.demand(size, more);
     reader.requireKey(store, backup);
   }
 
-  private Report unpack(Job job, BackupSpace room, Path to) throws E2dException {
+  private Report unpack(Job job, BackupSpace space, Path to) throws E2dException {
     // Changes name their backup by the hash of its object, which a quick reading does not check.
     // Only a thorough second reading calls a backup damaged.
     AtomicBoolean quick = new AtomicBoolean(!job.isTest() && !job.point().replays());
     Source source =
         sink -> {
           job.progress().begin(Phase.DOWNLOADING, job.backup().databaseBytes().orElse(0));
-          OutputStream watched = reporting(room.guarded(sink), job.progress());
+          OutputStream watched = reporting(space.guarded(sink), job.progress());
           return reader.read(
               job.store(), job.backup(), quick.getAndSet(false), watched, job.progress());
         };
@@ -277,7 +277,7 @@ public record Fetcher(
           writer.finish(job.to(), job.purpose().old, job.step(reading + applying, writing));
       job.progress().reached(reading + applying + writing);
       job.progress().paused(writer.waited());
-      if (!hasOld && job.purpose().old == OldRevisions.KEEP_IF_ROOM) {
+      if (!hasOld && job.purpose().old == OldRevisions.KEEP_IF_SPACE) {
         job.progress().accept("earlier revisions are compacted, because they would fill the quota");
       }
       return new DbDigest(job.to().toFile().length(), "", false);

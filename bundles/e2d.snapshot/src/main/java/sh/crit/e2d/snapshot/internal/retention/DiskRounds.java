@@ -18,7 +18,7 @@ import sh.crit.e2d.snapshot.internal.store.StoreFolder;
 
 /**
  * Watches a store on a disk that etcd or a kubelet needs. It warns first, then shortens the history
- * so that the next backup fits, and has a backup made as soon as there is room after a refusal.
+ * so that the next backup fits, and has a backup made as soon as there is space after a refusal.
  * Every node does this, because each may have a directory of its own, and its etcd grows.
  */
 public final class DiskRounds implements AutoCloseable {
@@ -30,7 +30,7 @@ public final class DiskRounds implements AutoCloseable {
   /** More bytes in a second than etcd and its backups write for long. */
   private static final long FASTEST = 100 << 20;
 
-  /** For how long the room that was made does not end the warning. */
+  /** For how long the space that was made does not end the warning. */
   private static final Duration REMEMBERED = Duration.ofDays(1);
 
   private final LocalDisks disks;

@@ -132,7 +132,7 @@ public final class Pruner {
    *
    * @return how many
    */
-  public int makeRoom(Catalog catalog) throws E2dException {
+  public int freeUpSpace(Catalog catalog) throws E2dException {
     RetentionScope scope = new RetentionScope(catalog.listing());
     Listing listing = scope.own();
     long wanted = listing.best().map(e -> e.stored().bytes()).orElse(0L);
@@ -151,7 +151,8 @@ public final class Pruner {
   }
 
   /**
-   * Deletes backups with their changes, whatever retention asks for, because etcd needs their room.
+   * Deletes backups with their changes, whatever retention asks for, because etcd needs their
+   * space.
    *
    * @param least deletes nothing unless so many bytes can be freed
    * @return whether any was deleted

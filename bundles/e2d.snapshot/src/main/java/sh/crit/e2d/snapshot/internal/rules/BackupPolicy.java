@@ -89,7 +89,7 @@ public final class BackupPolicy {
     return applies ? Optional.of(cause) : Optional.empty();
   }
 
-  /** The age at which a backup is renewed. It leaves room for the time until the next check. */
+  /** The age at which a backup is renewed. It leaves space for the time until the next check. */
   public static Duration lifetime(Duration interval) {
     return Duration.ofDays(1).minus(interval.multipliedBy(2));
   }

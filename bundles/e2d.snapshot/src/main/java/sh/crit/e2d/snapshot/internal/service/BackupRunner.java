@@ -83,7 +83,7 @@ public final class BackupRunner {
     Instant begin = known.clock().instant();
     Listing before = catalog.listing();
     Optional<String> lost = known.used().detectLoss(before);
-    BackupMaker.Made result = makeWithRoom(catalog, before, cause, progress);
+    BackupMaker.Made result = makeWithSpace(catalog, before, cause, progress);
     if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
       // The cluster was restored again, so the former advice is outdated.
       status.over(BackupMaker.OLDER_DATA);
@@ -112,7 +112,7 @@ public final class BackupRunner {
    * Makes a backup. Old ones are deleted after each new one, so a full store would stay full: then
    * it is done before, and if that is not enough, as many follow as the new one needs.
    */
-  private BackupMaker.Made makeWithRoom(
+  private BackupMaker.Made makeWithSpace(
       Catalog catalog, Listing before, BackupCause cause, Consumer<String> progress)
       throws E2dException {
     for (Listing listing = before; ; listing = catalog.listing()) {
@@ -132,14 +132,14 @@ public final class BackupRunner {
         }
         progress.accept("the store is full; deleting old backups, then retrying");
         if (pruner.run(catalog, false).isEmpty()) {
-          makeRoom(catalog, e);
+          freeUpSpace(catalog, e);
         }
       }
     }
   }
 
-  private void makeRoom(Catalog catalog, E2dException full) throws E2dException {
-    int deleted = pruner.makeRoom(catalog);
+  private void freeUpSpace(Catalog catalog, E2dException full) throws E2dException {
+    int deleted = pruner.freeUpSpace(catalog);
     if (deleted == 0) {
       throw new E2dException(
           full.code(),

@@ -43,7 +43,7 @@ record ReservedStore(Store store, StoreFolder folder) implements ForwardingStore
     long left = backup ? 0 : folder.leftByChanges();
     // Any other form may be compressed.
     long least = name.endsWith(".db") ? expectedBytes : 0;
-    DiskReserve.RoomCheck check =
+    DiskReserve.SpaceCheck check =
         (bytes, written) -> {
           long rest = Math.max(bytes, least - written);
           if (reserve.get().measure(held + written).balance() < rest + left) {

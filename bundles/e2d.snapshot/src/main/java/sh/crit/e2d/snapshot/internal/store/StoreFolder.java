@@ -103,7 +103,7 @@ public final class StoreFolder {
     return shortest ? Math.max(0, Math.min(2 * nextBackup(), 4 * surplus)) : 0;
   }
 
-  /** Notes whether room is missing that no old backup can make. */
+  /** Notes whether space is missing that no old backup can make. */
   public void noteShortest(boolean now) {
     shortest = now;
   }

@@ -34,7 +34,7 @@ public final class Stores {
     return new Stores(providers, traffic::counted, key);
   }
 
-  /** Returns the same, with directories that leave room for etcd. */
+  /** Returns the same, with directories that leave space for etcd. */
   public Stores sparing(LocalDisks disks) {
     return new Stores(
         providers, (url, store) -> disks.guarded(url, wrapper.apply(url, store)), key);

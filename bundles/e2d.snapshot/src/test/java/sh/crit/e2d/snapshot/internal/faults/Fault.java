@@ -8,7 +8,7 @@ enum Fault {
   FAILS_FOR_GOOD,
   /** The step is done, and said to have failed. */
   ANSWER_LOST,
-  /** Whatever is written from then on finds no room; of a piece of bytes, half is written. */
+  /** Whatever is written from then on finds no space; of a piece of bytes, half is written. */
   FULL,
   /** What is read ends there without a word; of what is written, half is. */
   TORN,

@@ -137,7 +137,7 @@ public final class SimulatedWeek {
         memory.list("etcd.snapshot.deltas/").size());
   }
 
-  /** Returns the requests for the plan, the check of the room and the restore together. */
+  /** Returns the requests for the plan, the check of the space and the restore together. */
   private long restore(Instant second) throws Exception {
     requests.set(0);
     BackupNode cold = node(false);

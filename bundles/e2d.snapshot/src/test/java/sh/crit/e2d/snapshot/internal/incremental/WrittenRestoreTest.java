@@ -188,7 +188,7 @@ class WrittenRestoreTest {
   }
 
   @Test
-  void aChunkIsCheckedEvenIfThereIsNoRoomForItsCopy() throws Exception {
+  void aChunkIsCheckedEvenIfThereIsNoSpaceForItsCopy() throws Exception {
     Chunk large = bench.chain().chunks().get(0);
     try (Store store = bench.stores.open(bench.url());
         ChunkFile file = new ChunkFile(dir, large.bytes())) {

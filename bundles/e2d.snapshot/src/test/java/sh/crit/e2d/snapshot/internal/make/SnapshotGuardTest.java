@@ -91,7 +91,9 @@ class SnapshotGuardTest {
     spool = dir.resolve("spool");
     guard =
         new SnapshotGuard(
-            snapshot, this::status, new SnapshotGuard.Room(spool, () -> spare, database.length));
+            snapshot,
+            this::status,
+            new SnapshotGuard.SpoolSpace(spool, () -> spare, database.length));
   }
 
   private MemberStatus status() throws E2dException {
@@ -189,7 +191,7 @@ class SnapshotGuardTest {
   }
 
   @Test
-  void withoutRoomAStalledBackupGivesWay() throws IOException {
+  void withoutSpaceAStalledBackupGivesWay() throws IOException {
     spare = 0;
     pass(31, 0);
     assertFails("the store has accepted no data");
@@ -268,7 +270,7 @@ class SnapshotGuardTest {
   }
 
   @Test
-  void theSpoolStopsWhenOthersTakeTheRoom() throws IOException {
+  void theSpoolStopsWhenOthersTakeTheSpace() throws IOException {
     pass(1, 0);
     member.meanwhile = () -> spare = 0;
     snapshot.spool(spool, () -> spare);
@@ -276,7 +278,7 @@ class SnapshotGuardTest {
   }
 
   @Test
-  void aFinishedSpoolGivesItsRoomBackToo() throws IOException {
+  void aFinishedSpoolGivesItsSpaceBackToo() throws IOException {
     pass(2, 0);
     assertTrue(guard.tendSpool());
     spare = -1;

@@ -34,7 +34,7 @@ class BackupSpaceTest {
         }
       };
 
-  private BackupSpace room(OptionalLong size) {
+  private BackupSpace space(OptionalLong size) {
     return new BackupSpace(
         "b1",
         size,
@@ -51,11 +51,11 @@ class BackupSpaceTest {
 
   @Test
   void aBackupThatUnpacksToMoreThanTheFreeSpaceIsStopped() throws Exception {
-    BackupSpace room = room(OptionalLong.empty());
-    room.demand(MEBI, 0);
+    BackupSpace space = space(OptionalLong.empty());
+    space.demand(MEBI, 0);
 
     UnusableObjectException full =
-        assertThrows(UnusableObjectException.class, () -> fill(room.guarded(disk)));
+        assertThrows(UnusableObjectException.class, () -> fill(space.guarded(disk)));
 
     assertEquals(ErrorCode.STORAGE_UNUSABLE, full.error().code());
     assertTrue(
@@ -64,19 +64,19 @@ class BackupSpaceTest {
   }
 
   @Test
-  void changesNeedRoomToo() throws Exception {
-    BackupSpace room = room(OptionalLong.of(DISK / 8));
-    assertTrue(room.fits(MEBI, DISK / 16));
-    assertThrows(E2dException.class, () -> room.demand(MEBI, DISK / 4));
-    assertThrows(E2dException.class, () -> room.demandBeside(DISK / 3));
+  void changesNeedSpaceToo() throws Exception {
+    BackupSpace space = space(OptionalLong.of(DISK / 8));
+    assertTrue(space.fits(MEBI, DISK / 16));
+    assertThrows(E2dException.class, () -> space.demand(MEBI, DISK / 4));
+    assertThrows(E2dException.class, () -> space.demandBeside(DISK / 3));
   }
 
   @Test
   void aDiskThatOthersFillMeanwhileStopsIt() throws Exception {
-    BackupSpace room = room(OptionalLong.of(DISK / 8));
-    room.demand(MEBI, 0);
+    BackupSpace space = space(OptionalLong.of(DISK / 8));
+    space.demand(MEBI, 0);
     written = DISK - MEBI;
 
-    assertThrows(UnusableObjectException.class, () -> room.guarded(disk).write(1));
+    assertThrows(UnusableObjectException.class, () -> space.guarded(disk).write(1));
   }
 }

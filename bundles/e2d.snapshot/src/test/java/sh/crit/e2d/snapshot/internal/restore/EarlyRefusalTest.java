@@ -140,7 +140,7 @@ class EarlyRefusalTest {
 
   /** The data directory needs the size of the database once more. */
   @Test
-  void aRestoreWithoutRoomForTheDataDirectory() throws Exception {
+  void aRestoreWithoutSpaceForTheDataDirectory() throws Exception {
     Bench bench = new Bench(dir);
     BackupView made = bench.backup(bench.node(), 7);
     pretend(bench.history(made.id(), ".json"), dir.toFile().getUsableSpace() / 4 * 3);

@@ -87,7 +87,7 @@ class PublishedTest {
     }
   }
 
-  /** As when a full store had no room for the next copy. */
+  /** As when a full store had no space for the next copy. */
   @Test
   void aCopyOfADeletedBackupIsReplaced() throws Exception {
     bench.backup(bench.node(), 8);

@@ -16,16 +16,16 @@ import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 /** Old backups are deleted after each new one, and a full store takes no new one. */
 class FullStoreTest {
-  private static final int ROOM = 10;
+  private static final int SPACE = 10;
 
   @TempDir Path dir;
 
   private Bench full() throws Exception {
     Bench bench = new Bench(dir);
-    for (int i = 0; i < ROOM; i++) {
+    for (int i = 0; i < SPACE; i++) {
       bench.backup(bench.node(), 10 + i);
     }
-    bench.faults.isFull = () -> list(bench).size() >= ROOM;
+    bench.faults.isFull = () -> list(bench).size() >= SPACE;
     return bench;
   }
 
@@ -38,14 +38,14 @@ class FullStoreTest {
   }
 
   @Test
-  void backupsThatRetentionDoesNotKeepMakeRoom() throws Exception {
+  void backupsThatRetentionDoesNotKeepMakeSpace() throws Exception {
     Bench bench = full();
     bench.timing.pass(Duration.ofHours(3));
 
     BackupView made = bench.backup(bench.node(), 50);
 
     assertEquals(50, made.revision());
-    assertTrue(list(bench).size() < ROOM, () -> list(bench).toString());
+    assertTrue(list(bench).size() < SPACE, () -> list(bench).toString());
   }
 
   /** Retention would delete them within an hour, and nothing would be backed up until then. */
@@ -56,13 +56,13 @@ class FullStoreTest {
 
     assertEquals(50, bench.backup(node, 50).revision());
 
-    assertEquals(ROOM, list(bench).size(), "only the oldest made room");
+    assertEquals(SPACE, list(bench).size(), "only the oldest made room");
     assertTrue(node.warnings().toString().contains("the store is full"), node.warnings()::toString);
     assertEquals(1, node.service().state().warnings(), "for the alert: no backup has failed");
   }
 
   @Test
-  void backupsGoOnByThemselvesWhenThereIsRoom() throws Exception {
+  void backupsGoOnByThemselvesWhenThereIsSpace() throws Exception {
     Bench bench = full();
     bench.faults.isFull = () -> true;
     bench.etcd.revision = 50;

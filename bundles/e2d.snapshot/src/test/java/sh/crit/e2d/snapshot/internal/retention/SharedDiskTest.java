@@ -83,7 +83,7 @@ class SharedDiskTest {
   }
 
   @Test
-  void aRefusedBackupMakesRoomForItself() throws Exception {
+  void aRefusedBackupMakesSpaceForItself() throws Exception {
     backUp(8, 25);
   }
 
@@ -147,7 +147,7 @@ class SharedDiskTest {
   }
 
   @Test
-  void theNewestStaysAndBackupsGoOnWhenThereIsRoom() throws Exception {
+  void theNewestStaysAndBackupsGoOnWhenThereIsSpace() throws Exception {
     node.start();
     backUp(8, 9);
     disk.take(7);

@@ -60,7 +60,7 @@ public final class FaultyStore implements Store {
     /** Whether lists are empty, whatever was written. */
     public boolean listsNothing;
 
-    /** Whether the disk has no room for another byte. */
+    /** Whether the disk has no space for another byte. */
     public BooleanSupplier isFull = () -> false;
 
     /** The ending of the names of objects that are silently altered. */

@@ -20,8 +20,8 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * the changes are applied. One thread at a time, except for {@link #rest}.
  *
  * <p>There is no restore after an unplanned failover was confirmed, or while a member is missing or
- * paused, or a node has no room. A planned failover that still waits for the standby ends without a
- * change when the members stop.
+ * paused, or a node has no space. A planned failover that still waits for the standby ends without
+ * a change when the members stop.
  *
  * <p>A standby restores itself at most once an hour, and only while it hears its primary, because
  * it must stay ready to take over. If the primary is lost but its store is safe, {@code e2d follow}
@@ -103,7 +103,7 @@ public final class CatchUp {
     }
     lag.preparing(true);
     try {
-      requireRoom(own);
+      requireSpace(own);
       restore(state, role, pace);
       lastRefusal = "";
     } catch (E2dException e) {
@@ -148,7 +148,7 @@ public final class CatchUp {
     return applySeconds - 2 * restoreSeconds > least.toSeconds();
   }
 
-  private void requireRoom(MemberStatus own) throws E2dException {
+  private void requireSpace(MemberStatus own) throws E2dException {
     if (node.freeBytes() < own.dbQuota() + FREE_COPIES * own.dbSize()) {
       throw StandbyParts.refused(
           "the disk has too little free space to move the current data aside; old copies are in "

@@ -12,9 +12,9 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Keeps room in the database of a standby. The compactions of its primary are not among the
- * changes, so it makes its own: whenever the changes have taken an eighth of the room, it drops the
- * history before the previous time. Near the quota it drops all history. One thread at a time.
+ * Keeps space in the database of a standby. The compactions of its primary are not among the
+ * changes, so it makes its own: whenever the changes have taken an eighth of the space, it drops
+ * the history before the previous time. Near the quota it drops all history. One thread at a time.
  *
  * <p>That is the case from three quarters of the quota on. A client that reads or watches from a
  * dropped revision is told that it is compacted.
@@ -35,8 +35,8 @@ public final class StandbySpace {
   /** What etcd stores beside a key and its value. */
   private static final int OVERHEAD = 128;
 
-  /** With less room, changes could fill it before a compaction has ended. */
-  private static final long LITTLE_ROOM = 64L << 20;
+  /** With less space, changes could fill it before a compaction has ended. */
+  private static final long LITTLE_SPACE = 64L << 20;
 
   private final StandbyParts parts;
   private long quota;
@@ -57,12 +57,12 @@ public final class StandbySpace {
   }
 
   /**
-   * Drops all history of a standby that was just restored and has no room even for its role. Only
+   * Drops all history of a standby that was just restored and has no space even for its role. Only
    * newer tools of etcd do that in the restore.
    *
    * @throws E2dException STORAGE_UNUSABLE while the database is full
    */
-  public static void requireRoomToBegin(StandbyParts parts, long revision) throws E2dException {
+  public static void requireSpaceToBegin(StandbyParts parts, long revision) throws E2dException {
     if (hasAlarm(parts.node().status(), "NOSPACE")) {
       parts.etcd().compact(parts.node().clientUrl(), revision, true);
       throw full();
@@ -91,13 +91,13 @@ public final class StandbySpace {
     MemberStatus own = parts.node().status();
     boolean full = hasAlarm(own, "NOSPACE");
     quota = own.dbQuota();
-    long room = Math.max(0, quota - own.dbInUse());
+    long space = Math.max(0, quota - own.dbInUse());
     boolean urgent = full || (quota > 0 && own.dbSize() >= quota / 4 * 3);
-    boolean grown = quota > 0 && added >= Math.max(room / 8, quota / 64);
+    boolean grown = quota > 0 && added >= Math.max(space / 8, quota / 64);
     if (full || grown || (urgent && compacted == 0)) {
       long revision = urgent ? checked : mark;
       if (revision > compacted) {
-        parts.etcd().compact(parts.node().clientUrl(), revision, room < LITTLE_ROOM);
+        parts.etcd().compact(parts.node().clientUrl(), revision, space < LITTLE_SPACE);
         LOG.debug("the history before revision {} is dropped", revision);
         compacted = revision;
       }

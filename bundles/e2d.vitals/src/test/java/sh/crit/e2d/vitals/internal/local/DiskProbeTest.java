@@ -37,7 +37,7 @@ class DiskProbeTest {
   }
 
   @Test
-  void aDiskWithTooLittleRoomToStartEtcdFailsAlthoughItTakesWrites() throws Exception {
+  void aDiskWithTooLittleSpaceToStartEtcdFailsAlthoughItTakesWrites() throws Exception {
     try (TinyDisk disk = TinyDisk.of(4, dir)) {
       NodeFiles files = new NodeFiles(disk.root());
       Files.createDirectory(files.home());

@@ -24,7 +24,7 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  * @param reach up to where it has stored the changes after the newest backup; empty if it stores
  *     none
  * @param restores those that it works on
- * @param disk its warning that the disk is filling up; empty if there is room
+ * @param disk its warning that the disk is filling up; empty if there is space
  */
 record NodeReport(
     String cause,

@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.snapshot.BackupProblems;
 
-/** Finds what a cluster that serves needs of its operator: room, backups and certificates. */
+/** Finds what a cluster that serves needs of its operator: space, backups and certificates. */
 final class Upkeep {
   /** From which part of its quota on a database is nearly full; the same as in core. */
   private static final double NEARLY_FULL = 0.8;

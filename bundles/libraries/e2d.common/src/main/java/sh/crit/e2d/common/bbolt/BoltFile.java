@@ -121,7 +121,7 @@ public final class BoltFile implements AutoCloseable {
     return meta.pageSize();
   }
 
-  /** Returns the size without the room that bbolt has reserved at the end. */
+  /** Returns the size without the space that bbolt has reserved at the end. */
   public long usedBytes() {
     return meta.pages() * meta.pageSize();
   }

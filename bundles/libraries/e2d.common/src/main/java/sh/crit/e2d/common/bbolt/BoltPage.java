@@ -144,7 +144,7 @@ final class BoltPage {
     return bytes(valueOffset(element, index), valueLength(element), MAX_VALUE_LENGTH);
   }
 
-  /** Returns a value of any size that the heap has room for. */
+  /** Returns a value of any size that the heap has space for. */
   byte[] largeValue(int index) throws IOException, CorruptDataException {
     ByteBuffer element = element(index);
     long offset = valueOffset(element, index);

@@ -71,7 +71,7 @@ public final class BoltWriter {
     return (bytes + pageSize - 1) / pageSize;
   }
 
-  /** Returns room for the header and the elements of a page, positioned at the first element. */
+  /** Returns space for the header and the elements of a page, positioned at the first element. */
   static ByteBuffer head(int elements) {
     return buffer(headBytes(elements)).position(BoltPage.HEADER);
   }

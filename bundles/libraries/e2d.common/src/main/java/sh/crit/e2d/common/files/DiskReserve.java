@@ -127,12 +127,12 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   }
 
   /** Fails unless so many bytes may follow those that were written. */
-  public interface RoomCheck {
+  public interface SpaceCheck {
     void before(long bytes, long written) throws IOException;
   }
 
-  /** As {@link #guard}, for work that needs further room afterwards. */
-  public static OutputStream checked(OutputStream file, RoomCheck check) {
+  /** As {@link #guard}, for work that needs further space afterwards. */
+  public static OutputStream checked(OutputStream file, SpaceCheck check) {
     return new FilterOutputStream(file) {
       private long written;
       private long allowed;
@@ -173,7 +173,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
     }
   }
 
-  /** Whether two places may take their room from each other. They need not exist. */
+  /** Whether two places may take their space from each other. They need not exist. */
   public static boolean mayShare(Path one, Path other) {
     try {
       return shareSpace(existing(one), existing(other));

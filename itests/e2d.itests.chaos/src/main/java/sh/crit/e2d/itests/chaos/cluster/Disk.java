@@ -95,7 +95,7 @@ public final class Disk {
   }
 
   /** Undoes {@link #fill}. */
-  public void makeRoom() {
+  public void freeUpSpace() {
     Trees.delete(root.resolve("ballast"));
   }
 

@@ -83,7 +83,7 @@ final class SickDisks {
     victim.disk().fill();
     victim.killEtcd();
     scene.atEnd(() -> {
-      victim.disk().makeRoom();
+      victim.disk().freeUpSpace();
       if (scene.stage().hasCompanions()) {
         victim.run();
       } else {

@@ -72,7 +72,7 @@ final class StoreFaults {
     Disk disk = victim.disk();
     scene.atEnd(() -> Trees.delete(disk.store()));
     use(scene, victim, disk.store());
-    scene.atEnd(disk::makeRoom);
+    scene.atEnd(disk::freeUpSpace);
     for (long free = 4 * LAST_BYTES; free >= LAST_BYTES; free /= 2) {
       disk.leave(free);
       scene.stage().clients().awaitWrite();
@@ -84,7 +84,7 @@ final class StoreFaults {
     scene.begun();
     scene.within(60, "e2d health fails", () -> victim.e2d("health").exit() != 0);
     requireAlive(scene, etcd);
-    disk.makeRoom();
+    disk.freeUpSpace();
     Ordered.insist(victim, "snapshot", "drill");
   }
 

@@ -223,7 +223,7 @@ public final class DefragOperation implements AutoCloseable {
     return own.locked(ClusterChangeLock.NO_LEASE, line -> {});
   }
 
-  /** A full database has no room for the lock. There it counts that the work is needed. */
+  /** A full database has no space for the lock. There it counts that the work is needed. */
   private boolean isRequested() throws E2dException {
     String url = control.config().clientUrl();
     // After a read through the quorum this member knows of the lock.

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
- * Lifts etcd's alarm of a full database when there is room again, and explains one that returns.
+ * Lifts etcd's alarm of a full database when there is space again, and explains one that returns.
  */
 final class SpaceAlarm {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarm.class);
@@ -44,12 +44,12 @@ final class SpaceAlarm {
     liftedNanos = Optional.empty();
   }
 
-  /** An alarm that returns while this member has no room needs no other explanation. */
-  void noteNoRoom() {
+  /** An alarm that returns while this member has no space needs no other explanation. */
+  void noteNoSpace() {
     liftedNanos = Optional.empty();
   }
 
-  /** Why the alarm returns although there is room, if it does. */
+  /** Why the alarm returns although there is space, if it does. */
   Optional<String> warning() {
     return Optional.of(lowerQuota)
         .filter(line -> !line.isEmpty() && isLiftedLately(parts.scheduler().nanos()));
@@ -59,7 +59,7 @@ final class SpaceAlarm {
       throws E2dException {
     long now = parts.scheduler().nanos();
     if (!healthy.isEmpty()
-        && healthy.values().stream().allMatch(status -> NodeControl.file(status).hasRoom())) {
+        && healthy.values().stream().allMatch(status -> NodeControl.file(status).hasSpace())) {
       lowerQuota = isLiftedLately(now) ? lowerQuota(cluster, own) : "";
       parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
       liftedNanos = Optional.of(now);

@@ -115,8 +115,8 @@ public final class SpaceMaintenance implements CodedWarnings {
       attemptNanos = Optional.empty();
       alarm.reset();
     }
-    if (!NodeControl.file(own).hasRoom()) {
-      alarm.noteNoRoom();
+    if (!NodeControl.file(own).hasSpace()) {
+      alarm.noteNoSpace();
     }
     if (own.memberId() != memberId && NodeControl.file(own).isFragmented()) {
       // A new member gets the leader's file with all its free space.
@@ -150,7 +150,7 @@ public final class SpaceMaintenance implements CodedWarnings {
     }
     boolean rested = attemptNanos.filter(at -> now - at < file.pause(full).toNanos()).isEmpty();
     boolean wanted = permitted && wantsDefragmentation(own);
-    boolean due = wanted && rested && (full || !leaving) && !waitsForRoom(file, full);
+    boolean due = wanted && rested && (full || !leaving) && !waitsForSpace(file, full);
     planned = planned.filter(line -> due);
     if (!due && !full) {
       return;
@@ -203,7 +203,7 @@ public final class SpaceMaintenance implements CodedWarnings {
   }
 
   /** Only the quota is worse than the eviction of pods. */
-  private boolean waitsForRoom(DatabaseFile file, boolean full) {
+  private boolean waitsForSpace(DatabaseFile file, boolean full) {
     boolean waits = !full && !file.nearQuota() && parts.data().copyWouldEvict(file.inUse());
     if (waits) {
       obstacle =
@@ -253,7 +253,7 @@ public final class SpaceMaintenance implements CodedWarnings {
    * Whether the clients can bear a pause of this member now. Notes what it costs, or why it waits.
    */
   private boolean isBearable(DatabaseFile file, boolean full, boolean alone) throws E2dException {
-    if (full || isInWindow() || (alone ? !file.hasRoom() : file.nearQuota())) {
+    if (full || isInWindow() || (alone ? !file.hasSpace() : file.nearQuota())) {
       plan(
           alone
               ? Optional.of("etcd's database will be defragmented: " + defragmentation.cost())

@@ -22,22 +22,22 @@ public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>>
   private static final Logger LOG = LoggerFactory.getLogger(UndeleteTarget.class);
   private static final Duration STATUS = Duration.ofSeconds(2);
 
-  /** Finds the endpoints through which the keys can be written, and the room for them. */
+  /** Finds the endpoints through which the keys can be written, and the space for them. */
   public Undeletions.Target of(ClusterReading cluster, List<String> known) throws E2dException {
     List<String> endpoints = new ArrayList<>();
-    long room = Long.MAX_VALUE;
+    long space = Long.MAX_VALUE;
     for (String url : known) {
       Optional<EtcdCluster.MemberStatus> status =
           status(url).filter(answer -> answer.clusterId() == cluster.clusterId());
       if (status.isPresent()) {
         endpoints.add(url);
-        room = Math.min(room, room(status.get()));
+        space = Math.min(space, space(status.get()));
       }
     }
     if (endpoints.isEmpty()) {
       throw NodeControl.refused("no member answers; try again shortly");
     }
-    return new Undeletions.Target(cluster.clusterId(), cluster.revision(), endpoints, room);
+    return new Undeletions.Target(cluster.clusterId(), cluster.revision(), endpoints, space);
   }
 
   /** Returns the bundle that plans. */
@@ -58,7 +58,7 @@ public record UndeleteTarget(EtcdCluster client, Supplier<Optional<Undeletions>>
   }
 
   /** A twentieth of the quota is left to the clients. */
-  private static long room(EtcdCluster.MemberStatus status) throws E2dException {
+  private static long space(EtcdCluster.MemberStatus status) throws E2dException {
     if (!EtcdStandby.fences(status.problems()).isEmpty()) {
       throw NodeControl.refused(
           "this cluster is fenced after a failover to a standby; run e2d undelete there");

@@ -256,8 +256,8 @@ class SpaceMaintenanceTest {
   }
 
   @Test
-  void warnsOfAFullDiskAndGoesOnWhenThereIsRoom() {
-    bench.program.room = false;
+  void warnsOfAFullDiskAndGoesOnWhenThereIsSpace() {
+    bench.program.space = false;
     SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
@@ -265,14 +265,14 @@ class SpaceMaintenanceTest {
         List.of("etcd's database should be defragmented: no room for a copy"), keeper.warnings());
     assertEquals(List.of(), bench.stops);
 
-    bench.program.room = true;
+    bench.program.space = true;
     keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
     assertEquals(List.of(), keeper.warnings());
   }
 
   @Test
-  void aFullDatabaseHasNoRoomForTheLock() {
+  void aFullDatabaseHasNoSpaceForTheLock() {
     bench.lock.full = true;
     bench.etcds.problems = FULL;
 
@@ -368,7 +368,7 @@ class SpaceMaintenanceTest {
   }
 
   @Test
-  void theLeadersNodeLiftsTheAlarmOnceAllHaveRoom() {
+  void theLeadersNodeLiftsTheAlarmOnceAllHaveSpace() {
     leads(1);
     bench.etcds.problems = FULL;
     bench.etcds.files.put(1L, new DatabaseFile(100 * MIB, 100 * MIB, QUOTA));

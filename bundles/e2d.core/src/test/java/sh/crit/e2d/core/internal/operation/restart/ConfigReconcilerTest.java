@@ -66,7 +66,7 @@ class ConfigReconcilerTest {
   @Test
   void reportsAnEtcdWithoutACopy() {
     bench.program.difference = new Difference(List.of(), List.of("its file was replaced"));
-    bench.program.room = false;
+    bench.program.space = false;
     ConfigReconciler reconciler = bench.reconciler();
 
     reconciler.reconcile();

@@ -79,7 +79,7 @@ class UndeleteOperationTest {
         List.of("written"),
         operations.operation(OPERATION.confirmed(plan.planId()), line -> {}).effects());
     assertEquals("undelete «--namespace=shop»", operations.past().get(0).order());
-    assertEquals(1000, targets.get(0).room());
+    assertEquals(1000, targets.get(0).space());
     assertEquals(2, targets.get(0).endpoints().size());
   }
 

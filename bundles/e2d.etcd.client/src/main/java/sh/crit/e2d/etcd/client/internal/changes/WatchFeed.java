@@ -40,7 +40,7 @@ final class WatchFeed implements Feed {
   private final Path spool;
   private final Thread receiver;
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(AHEAD_BYTES);
+  private final Semaphore space = new Semaphore(AHEAD_BYTES);
   private volatile Throwable failure;
   private boolean busy;
 
@@ -85,7 +85,7 @@ final class WatchFeed implements Feed {
         changes.add(next.get());
       }
       int weight = (int) Math.min(changes.weight() + REVISION_BYTES, AHEAD_BYTES);
-      room.acquire(weight);
+      space.acquire(weight);
       arrivals.add(
           new Arrival(Optional.of(new Revision(number, observed, changes.build())), weight));
     }
@@ -110,7 +110,7 @@ final class WatchFeed implements Feed {
       arrivals.add(END);
       throw ended();
     }
-    room.release(arrival.weight());
+    space.release(arrival.weight());
     return arrival.revision();
   }
 

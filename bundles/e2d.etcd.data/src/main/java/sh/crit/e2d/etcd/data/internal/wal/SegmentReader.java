@@ -69,11 +69,11 @@ final class SegmentReader implements AutoCloseable {
     }
     long length = frame & 0x00ff_ffff_ffff_ffffL;
     int padding = frame < 0 ? (int) (frame >>> 56) & 7 : 0;
-    long room = size - position - FRAME;
-    byte[] head = read(position + FRAME, (int) Math.min(RecordHeader.MAX, Math.min(length, room)));
+    long space = size - position - FRAME;
+    byte[] head = read(position + FRAME, (int) Math.min(RecordHeader.MAX, Math.min(length, space)));
     Optional<RecordHeader> header = RecordHeader.parse(head, length);
-    if (length + padding > room) {
-      return beyondTheFile(length, header, room);
+    if (length + padding > space) {
+      return beyondTheFile(length, header, space);
     }
     if (header.isEmpty() || length > MAX_RECORD_LENGTH) {
       return tornOr(length + padding, "is not a record");
@@ -81,9 +81,9 @@ final class SegmentReader implements AutoCloseable {
     return record(header.get(), length, padding);
   }
 
-  private WalFrame beyondTheFile(long length, Optional<RecordHeader> header, long room)
+  private WalFrame beyondTheFile(long length, Optional<RecordHeader> header, long space)
       throws CorruptDataException {
-    if (header.isPresent() || room < RecordHeader.MAX) {
+    if (header.isPresent() || space < RecordHeader.MAX) {
       return torn();
     }
     throw corrupt("claims " + length + " bytes, more than the file has");

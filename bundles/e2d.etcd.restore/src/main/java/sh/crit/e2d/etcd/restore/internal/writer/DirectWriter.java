@@ -52,7 +52,7 @@ public final class DirectWriter implements DatabaseWriter {
   private final NewRecords added;
 
   /** The size up to which a database keeps old revisions. */
-  private final long room;
+  private final long space;
 
   private long revision;
   private boolean usable = true;
@@ -62,7 +62,7 @@ public final class DirectWriter implements DatabaseWriter {
     this.path = path;
     this.source = source;
     this.files = files;
-    room = quota / 10 * 9;
+    space = quota / 10 * 9;
     base = new BaseDatabase(path, source);
     leases = new LeaseIndex(files);
     keys = new KeyIndex(files);
@@ -223,7 +223,7 @@ public final class DirectWriter implements DatabaseWriter {
     Path partial = to.resolveSibling("." + to.getFileName() + ".partial");
     ShareDone done = new ShareDone(progress);
     try {
-      compacted = old == OldRevisions.DROP || base.recordBytes() + added.bytes() > room;
+      compacted = old == OldRevisions.DROP || base.recordBytes() + added.bytes() > space;
       // Only writing shows how well the records fill their pages.
       while (!write(partial, done)) {
         compacted = true;
@@ -244,7 +244,7 @@ public final class DirectWriter implements DatabaseWriter {
         out.bucket(name, bucket -> fill(name, bucket, done));
       }
       byte[] metaPages = out.finish();
-      if (!compacted && file.size() > room) {
+      if (!compacted && file.size() > space) {
         return false;
       }
       file.complete(metaPages);

@@ -161,7 +161,7 @@ class DirectWriterTest {
     store("alarm", "full", new byte[0]);
     try (DatabaseWriter writer = writer()) {
       assertEquals(9, writer.revision());
-      writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {});
+      writer.finish(result, OldRevisions.KEEP_IF_SPACE, share -> {});
     }
     assertEquals(Set.of(), bucket(result, "alarm").keySet());
   }
@@ -186,7 +186,7 @@ class DirectWriterTest {
       for (int version = 1; version <= 1000; version++) {
         writer.apply(revision(version + 1L, put("key", 1024, 0, 2, version)));
       }
-      assertEquals(records > 1, writer.finish(result, OldRevisions.KEEP_IF_ROOM, shares::add));
+      assertEquals(records > 1, writer.finish(result, OldRevisions.KEEP_IF_SPACE, shares::add));
     }
     assertEquals(records, bucket(result, "key").size());
     assertTrue(Files.size(result) < quota);

@@ -88,7 +88,7 @@ class WriterPropertyTest {
     watch(first, last);
     everyRevisionHasTheSameRecords(first, last);
     long revision = random.nextLong(first + 1, last + 1);
-    RealEtcd whole = serving(written(revision, OldRevisions.KEEP_IF_ROOM), revision);
+    RealEtcd whole = serving(written(revision, OldRevisions.KEEP_IF_SPACE), revision);
     assertEquals(hash(original, revision), hash(whole, 0));
     Path compacted = written(revision, OldRevisions.DROP);
     assertEquals(-1, Files.mismatch(compacted, written(revision, OldRevisions.DROP)));
@@ -155,11 +155,11 @@ class WriterPropertyTest {
     SortedMap<String, String> records = bucket(backup, "key");
     records.putAll(bucket(end, "key"));
     for (long revision = first; revision <= last; revision++) {
-      Path result = written(revision, OldRevisions.KEEP_IF_ROOM);
+      Path result = written(revision, OldRevisions.KEEP_IF_SPACE);
       assertEquals(records.headMap(hex(revision + 1)), bucket(result, "key"));
       Files.delete(result);
     }
-    Path result = written(last, OldRevisions.KEEP_IF_ROOM);
+    Path result = written(last, OldRevisions.KEEP_IF_SPACE);
     for (String name : List.of("auth", "authRoles", "authUsers", "cluster", "members", "meta")) {
       assertEquals(bucket(backup, name), bucket(result, name), name);
     }
@@ -213,7 +213,7 @@ class WriterPropertyTest {
     try (DirectWriter writer = Databases.writer(database, Long.MAX_VALUE).orElseThrow()) {
       assertEquals(
           revoked, writer.expire(Duration.ofSeconds(RandomClient.SHORT_SECONDS), KnownLeases.NONE));
-      writer.finish(result, OldRevisions.KEEP_IF_ROOM, share -> {});
+      writer.finish(result, OldRevisions.KEEP_IF_SPACE, share -> {});
     }
     Path expected = snapshot(etcd);
     assertEquals(bucket(expected, "key"), bucket(result, "key"));
@@ -240,7 +240,7 @@ class WriterPropertyTest {
         }
         assertEquals(next.number(), writer.apply(next));
       }
-      assertEquals(old == OldRevisions.KEEP_IF_ROOM, writer.finish(result, old, share -> {}));
+      assertEquals(old == OldRevisions.KEEP_IF_SPACE, writer.finish(result, old, share -> {}));
     }
     return result;
   }

@@ -102,11 +102,11 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
   private void copy(Catalog from, Chunk chunk, Catalog there) throws E2dException {
     String object = there.names().chunk(chunk.place());
     Store store = there.store();
-    Optional<Condition> room = room(store, object, chunk);
-    if (room.isEmpty()) {
+    Optional<Condition> space = space(store, object, chunk);
+    if (space.isEmpty()) {
       return;
     }
-    Condition condition = room.get();
+    Condition condition = space.get();
     for (int attempt = 1; ; attempt++) {
       StoredObject copied = transfer(from.store(), chunk.object(), store, object, condition);
       try {
@@ -136,7 +136,7 @@ public record ChainCopy(Chains chains, ChunkStore chunks) {
    * Returns the condition for writing the chunk; empty if it exists. A damaged chunk is kept under
    * another name. A chunk of another chain is not touched, and is an error.
    */
-  private Optional<Condition> room(Store store, String object, Chunk chunk) throws E2dException {
+  private Optional<Condition> space(Store store, String object, Chunk chunk) throws E2dException {
     Optional<StoredObject> left = store.find(object);
     if (left.isEmpty()) {
       return Optional.of(Condition.ABSENT);

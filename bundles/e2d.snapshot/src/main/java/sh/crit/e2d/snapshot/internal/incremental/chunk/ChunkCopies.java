@@ -18,7 +18,9 @@ import sh.crit.e2d.spi.storage.Store;
  * name. If no restore follows, they are freed within about ten minutes.
  */
 public final class ChunkCopies {
-  /** They take at most this part of the spare room, because the node may join a cluster instead. */
+  /**
+   * They take at most this part of the spare space, because the node may join a cluster instead.
+   */
   private static final int SHARE = 4;
 
   private final ChunkStore chunks;
@@ -91,12 +93,12 @@ public final class ChunkCopies {
     return taken;
   }
 
-  /** Frees their room. */
+  /** Frees their space. */
   public void drop() {
     take().close();
   }
 
-  /** Frees their room unless there was a search since the last call. */
+  /** Frees their space unless there was a search since the last call. */
   public synchronized void tidy() {
     if (kept != null && !used && searches == 0) {
       drop();

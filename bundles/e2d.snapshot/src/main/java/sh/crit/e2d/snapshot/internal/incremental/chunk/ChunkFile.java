@@ -139,7 +139,7 @@ public final class ChunkFile implements AutoCloseable {
       return (long) used.get((int) (position / BLOCK)) * BLOCK + position % BLOCK;
     }
 
-    /** Passes its content on, once, and leaves its room to other chunks. */
+    /** Passes its content on, once, and leaves its space to other chunks. */
     public void drainTo(ChunkReader.Sink sink, Path spool) throws E2dException {
       try {
         if (!isWhole()) {

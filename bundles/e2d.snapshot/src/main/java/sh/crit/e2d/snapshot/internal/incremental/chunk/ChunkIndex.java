@@ -157,8 +157,8 @@ public final class ChunkIndex {
   /** Ends early at a chunk that is of no use, after dropping it. */
   private void deliver(List<Piece> way, Delivery delivery) throws E2dException {
     // The file holds only the few chunks that are read ahead, which an undelete needs on any disk.
-    long room = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
-    try (ChunkFile file = new ChunkFile(chunks.spool(), room);
+    long space = Math.max(DiskReserve.TO_RUN, DiskReserve.forRepair(chunks.spool()).balance(0));
+    try (ChunkFile file = new ChunkFile(chunks.spool(), space);
         var ahead =
             new ReadAhead<Piece, ChunkFile.Copy>(
                 catalog.url(),

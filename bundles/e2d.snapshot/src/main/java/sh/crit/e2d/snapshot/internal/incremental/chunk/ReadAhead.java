@@ -66,7 +66,7 @@ public final class ReadAhead<T, R> implements AutoCloseable {
 
   /** Returns the result for the next object, or throws its failure. */
   public R next() throws E2dException {
-    while (rest.hasNext() && hasRoom()) {
+    while (rest.hasNext() && hasSpace()) {
       T object = rest.next();
       if (begun.isEmpty() && (!rest.hasNext() || atHand.test(object))) {
         return reading.read(object);
@@ -79,7 +79,7 @@ public final class ReadAhead<T, R> implements AutoCloseable {
     return await(first.result());
   }
 
-  private boolean hasRoom() {
+  private boolean hasSpace() {
     return begun.size() < (bytes < MAX_BYTES ? MAX_OBJECTS : MIN_OBJECTS);
   }
 

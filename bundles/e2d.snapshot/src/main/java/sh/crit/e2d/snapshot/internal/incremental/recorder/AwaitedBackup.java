@@ -17,7 +17,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 public final class AwaitedBackup {
   private static final Logger LOG = LoggerFactory.getLogger(AwaitedBackup.class);
 
-  /** Limits the room that changes take which wait for a backup that does not come. */
+  /** Limits the space that changes take which wait for a backup that does not come. */
   private static final int MAX_CHUNKS = 1_000;
 
   private final Recorder.Sources sources;

@@ -370,7 +370,7 @@ final class SwiftStore extends HttpStore {
     return "/" + at().bucket() + "/" + HttpApi.encoded(key).replace("%2F", "/");
   }
 
-  /** Java's publisher of an array would first copy all of it, which the heap has no room for. */
+  /** Java's publisher of an array would first copy all of it, which the heap has no space for. */
   private static HttpRequest.BodyPublisher inPieces(byte[] body) {
     return body.length == 0
         ? none()

@@ -23,8 +23,8 @@ final class PartBuffer {
     int taken = Math.min(count, partSize - length);
     if (length + taken > bytes.length) {
       // Doubled, so that a small object needs little memory; never larger than a part.
-      int room = Math.max(length + taken, (int) Math.min(partSize, bytes.length * 2L));
-      bytes = Arrays.copyOf(bytes, room);
+      int space = Math.max(length + taken, (int) Math.min(partSize, bytes.length * 2L));
+      bytes = Arrays.copyOf(bytes, space);
     }
     System.arraycopy(from, offset, bytes, length, taken);
     length += taken;
