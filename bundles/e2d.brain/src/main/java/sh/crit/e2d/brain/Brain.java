@@ -11,7 +11,7 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.brain.internal.context.Tenures;
 import sh.crit.e2d.brain.internal.context.Zones;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.notice.Notice;
 
@@ -36,11 +36,12 @@ public final class Brain {
   }
 
   /** What is wrong with the nodes that are present, the most urgent first. */
-  public static List<Ailment> ailments(ClusterSpec spec, Observation seen, long nowNanos) {
+  public static List<HealthProblem> healthProblems(
+      ClusterSpec spec, Observation seen, long nowNanos) {
     if (!seen.hasVitals()) {
       return List.of();
     }
-    return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().ailments();
+    return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().healthProblems();
   }
 
   /**

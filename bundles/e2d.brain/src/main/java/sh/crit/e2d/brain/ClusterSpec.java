@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param operatorRecovers whether a cluster that has lost the majority of its data waits for its
  *     operator, instead of recovering automatically
  * @param sendsBackups whether nodes send each other backups that not all of them can read
- * @param heals whether the node acts on sick members, instead of only warning about them
+ * @param heals whether the node acts on unhealthy members, instead of only warning about them
  * @param zone the configured zone of this node; empty to take that of its platform
  * @param keepsVolume whether the data of a terminated machine comes back on its replacement
  * @param sizeUndecided whether the size is only a default, which nobody has ever set for this node
@@ -109,7 +109,7 @@ public record ClusterSpec(
         sizeUndecided);
   }
 
-  /** With another answer to whether the node acts on sick members. */
+  /** With another answer to whether the node acts on unhealthy members. */
   public ClusterSpec withHealing(boolean acts) {
     return new ClusterSpec(
         requiredClusterSize,

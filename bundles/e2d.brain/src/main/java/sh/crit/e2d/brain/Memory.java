@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param memberFailures since when other members have had failures
  * @param quorumLoss whether the majority is lost, and which node this one wants to recover from
  * @param restoreProgress the progress of a restore
- * @param sickness since when members have been sick
+ * @param healthHistory since when members have been unhealthy
  * @param turnover how far the replacement of machines is
  */
 public record Memory(
@@ -26,7 +26,7 @@ public record Memory(
     MemberFailures memberFailures,
     QuorumLossState quorumLoss,
     RestoreProgress restoreProgress,
-    Sickness sickness,
+    HealthHistory healthHistory,
     Turnover turnover) {
   /**
    * Failures, and the pause that follows them.
@@ -50,7 +50,7 @@ public record Memory(
         MemberFailures.begun(nowNanos),
         QuorumLossState.NONE,
         RestoreProgress.NONE,
-        Sickness.NONE,
+        HealthHistory.NONE,
         Turnover.NONE);
   }
 
@@ -65,7 +65,7 @@ public record Memory(
         memberFailures,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -84,7 +84,7 @@ public record Memory(
         memberFailures,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -124,7 +124,7 @@ public record Memory(
         memberFailures,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -139,7 +139,7 @@ public record Memory(
         memberFailures,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -153,7 +153,7 @@ public record Memory(
         other,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -167,7 +167,7 @@ public record Memory(
         memberFailures,
         other,
         restoreProgress,
-        sickness,
+        healthHistory,
         turnover);
   }
 
@@ -181,11 +181,11 @@ public record Memory(
         memberFailures,
         quorumLoss,
         other,
-        sickness,
+        healthHistory,
         turnover);
   }
 
-  public Memory withSickness(Sickness other) {
+  public Memory withHealthHistory(HealthHistory other) {
     return new Memory(
         startedNanos,
         joining,
@@ -209,7 +209,7 @@ public record Memory(
         memberFailures,
         quorumLoss,
         restoreProgress,
-        sickness,
+        healthHistory,
         other);
   }
 }

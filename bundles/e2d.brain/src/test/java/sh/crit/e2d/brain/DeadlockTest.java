@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.cluster.Vitals;
 class DeadlockTest {
   private static final String RESTART = "save a stack dump of the hung etcd and restart it";
 
-  private final SickCluster cluster = new SickCluster();
+  private final UnhealthyCluster cluster = new UnhealthyCluster();
 
   private static Vitals.Progress stuck(long silentSeconds, long idleSeconds) {
     return new Vitals.Progress(9, silentSeconds * 1000, idleSeconds * 1000, true, true, -1, -1, 0);
@@ -126,7 +126,7 @@ class DeadlockTest {
     cluster.present.remove(cluster.n3);
     cluster.n2.progress = stuck(60, 60);
     assertEquals("", cluster.stepWithin(400));
-    cluster.n2.progress = SickCluster.SERVING;
+    cluster.n2.progress = UnhealthyCluster.SERVING;
     assertTrue(cluster.stepWithin(1).startsWith("remove member"));
   }
 
@@ -135,7 +135,7 @@ class DeadlockTest {
     cluster.n1.progress = new Vitals.Progress(9, -1, -1, true, false, -1, -1, 1024);
     assertEquals(
         List.of("etcd on n1 is at its limit of 1024 open files, so new clients cannot connect"),
-        cluster.ailments());
+        cluster.healthProblems());
     assertEquals("", cluster.stepWithin(120));
   }
 }

@@ -15,18 +15,18 @@ class HealingTest {
   private static final Vitals.Progress HUNG =
       new Vitals.Progress(9, 30_000, 30_000, true, false, 0, 0, 0);
   private static final Vitals.Comparison N1_DIFFERS =
-      new Vitals.Comparison(SickCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
+      new Vitals.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
 
-  private final SickCluster cluster = new SickCluster();
+  private final UnhealthyCluster cluster = new UnhealthyCluster();
 
   @Test
   void aSlowLeaderIsRelievedAfterFiveSecondsEvenWithoutAReading() {
     cluster.n2.disk = SLOW;
     cluster.quorum = false;
-    assertOnlyAilment("the disk of n2 is slow: a sync takes 800 ms, against 2 ms on n1");
+    assertOnlyHealthProblem("the disk of n2 is slow: a sync takes 800 ms, against 2 ms on n1");
     assertNoStepFor(5);
     assertStepWithin(1, TAKE);
-    assertEquals(cluster.ailments().get(0), cluster.last.reason());
+    assertEquals(cluster.healthProblems().get(0), cluster.last.reason());
   }
 
   @Test
@@ -72,16 +72,16 @@ class HealingTest {
     cluster.n2.disk = SLOW;
     cluster.n1.disk = new Vitals.Disk(120, 0, "");
     cluster.n3.disk = SLOW;
-    assertOnlyAilment("the disks of all members are slow");
+    assertOnlyHealthProblem("the disks of all members are slow");
     assertNoStepFor(600);
   }
 
   @Test
-  void anUnknownFigureIsNeitherSickNorBetter() {
+  void anUnknownFigureIsNeitherUnhealthyNorBetter() {
     cluster.n1.disk = Vitals.Disk.NONE;
     cluster.n1.progress = Vitals.Progress.NONE;
     cluster.n1.processor = Vitals.Processor.NONE;
-    assertEquals(List.of(), cluster.ailments());
+    assertEquals(List.of(), cluster.healthProblems());
     cluster.n2.disk = SLOW;
     assertNoStepFor(60);
   }
@@ -103,12 +103,12 @@ class HealingTest {
   }
 
   @Test
-  void aFollowersProbationLastsAsLongAsItWasSickButAMinuteAtMost() {
+  void aFollowersProbationLastsAsLongAsItWasUnhealthyButAMinuteAtMost() {
     for (int seconds : List.of(10, 300)) {
       cluster.n1.disk = SLOW;
-      cluster.n2.disk = SickCluster.FAST;
+      cluster.n2.disk = UnhealthyCluster.FAST;
       assertNoStepFor(seconds);
-      cluster.n1.disk = SickCluster.FAST;
+      cluster.n1.disk = UnhealthyCluster.FAST;
       cluster.n2.disk = SLOW;
       assertNoStepFor(Math.min(seconds, 60) - 2);
       assertStepWithin(3, "take over leadership");
@@ -116,14 +116,14 @@ class HealingTest {
   }
 
   @Test
-  void eachSickTermMakesTheProbationLonger() {
+  void eachUnhealthyTermMakesTheProbationLonger() {
     for (int seconds : List.of(120, 480)) {
       cluster.elect(cluster.n1);
       cluster.n1.disk = SLOW;
-      cluster.n2.disk = SickCluster.FAST;
+      cluster.n2.disk = UnhealthyCluster.FAST;
       assertNoStepFor(10);
       cluster.elect(cluster.n2);
-      cluster.n1.disk = SickCluster.FAST;
+      cluster.n1.disk = UnhealthyCluster.FAST;
       cluster.n2.disk = SLOW;
       assertNoStepFor(seconds - 1);
       assertStepWithin(1, TAKE);
@@ -151,7 +151,7 @@ class HealingTest {
     cluster.n3.processor = cluster.n1.processor;
     assertNoStepFor(60);
     cluster.n1.processor = new Vitals.Processor(0, 1, false);
-    assertOnlyAilment("n2 is short of CPU");
+    assertOnlyHealthProblem("n2 is short of CPU");
     assertStepWithin(6, TAKE);
   }
 
@@ -159,7 +159,8 @@ class HealingTest {
   void aClosedPortIsBlamedOnItsOwner() {
     cluster.n1.link(cluster.n3, 1, 0, Vitals.Port.PEER);
     cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
-    assertOnlyAilment("the peer port of n3 (http://n3:2380) cannot be reached from n1 and n2");
+    assertOnlyHealthProblem(
+        "the peer port of n3 (http://n3:2380) cannot be reached from n1 and n2");
     assertNoStepFor(60);
   }
 
@@ -168,7 +169,7 @@ class HealingTest {
     cluster.n2.link(cluster.n1, 1, 0, Vitals.Port.PEER);
     cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
     cluster.n1.link(cluster.n3, 1, 0);
-    assertOnlyAilment("n2 cannot reach the peer ports of n1 and n3");
+    assertOnlyHealthProblem("n2 cannot reach the peer ports of n1 and n3");
     assertNoStepFor(15);
     assertStepWithin(1, TAKE);
   }
@@ -179,7 +180,7 @@ class HealingTest {
     cluster.n2.link(cluster.n3, 300, 0);
     cluster.n1.link(cluster.n2, 300, 0);
     cluster.n1.link(cluster.n3, 1, 0);
-    assertOnlyAilment("the network of n2 is slow");
+    assertOnlyHealthProblem("the network of n2 is slow");
     assertStepWithin(16, TAKE);
   }
 
@@ -188,14 +189,14 @@ class HealingTest {
     cluster.n2.link(cluster.n1, 1, -5000);
     cluster.n2.link(cluster.n3, 1, -5000);
     cluster.n1.link(cluster.n2, 1, 5000);
-    assertOnlyAilment("the clock of n2 is 5 s ahead");
+    assertOnlyHealthProblem("the clock of n2 is 5 s ahead");
     assertNoStepFor(60);
   }
 
   @Test
   void aHungEtcdIsRestartedAfterHalfAMinute() {
     cluster.n1.progress = new Vitals.Progress(9, 29_000, 29_000, true, false, 0, 0, 0);
-    assertOnlyAilment("etcd on n1 hangs");
+    assertOnlyHealthProblem("etcd on n1 hangs");
     assertNoStepFor(1);
     cluster.n1.progress = HUNG;
     assertStepWithin(1, "save a stack dump");
@@ -226,7 +227,7 @@ class HealingTest {
     cluster.n2.progress = HUNG;
     cluster.n3.progress = HUNG;
     assertNoStepFor(60);
-    cluster.n3.progress = SickCluster.SERVING;
+    cluster.n3.progress = UnhealthyCluster.SERVING;
     assertStepWithin(1, "save a stack dump");
   }
 
@@ -238,7 +239,7 @@ class HealingTest {
     cluster.n3.progress = HUNG;
     cluster.n3.disk = STALLED;
     assertNoStepFor(60);
-    cluster.n3.progress = SickCluster.SERVING;
+    cluster.n3.progress = UnhealthyCluster.SERVING;
     assertStepWithin(1, "save a stack dump");
   }
 
@@ -247,7 +248,7 @@ class HealingTest {
     cluster.n1.comparison = N1_DIFFERS;
     cluster.n3.progress = Vitals.Progress.NONE;
     assertNoStepFor(5);
-    cluster.n3.progress = SickCluster.SERVING;
+    cluster.n3.progress = UnhealthyCluster.SERVING;
     assertStepWithin(1, "leave cluster");
   }
 
@@ -255,9 +256,9 @@ class HealingTest {
   void aMajorityThatHasSplitSinceDoesNotVouchForTheLeader() {
     List<List<Long>> split = List.of(List.of(2L), List.of(3L));
     cluster.n1.comparison = N1_DIFFERS;
-    cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 10, split);
+    cluster.n2.comparison = new Vitals.Comparison(UnhealthyCluster.ID, 10, split);
     assertNoStepFor(5);
-    cluster.n2.comparison = new Vitals.Comparison(SickCluster.ID, 8, split);
+    cluster.n2.comparison = new Vitals.Comparison(UnhealthyCluster.ID, 8, split);
     assertNoStepFor(5);
     cluster.n2.comparison = N1_DIFFERS;
     assertStepWithin(1, "leave cluster");
@@ -267,7 +268,7 @@ class HealingTest {
   void anEarlierMajorityDoesNotOverruleTheLeadersOwnDoubt() {
     cluster.n1.comparison = N1_DIFFERS;
     cluster.n2.comparison =
-        new Vitals.Comparison(SickCluster.ID, 10, List.of(List.of(1L), List.of(2L)));
+        new Vitals.Comparison(UnhealthyCluster.ID, 10, List.of(List.of(1L), List.of(2L)));
     assertNoStepFor(5);
   }
 
@@ -282,7 +283,8 @@ class HealingTest {
   void aCrashLoopNamesLimitAndDatabase() {
     cluster.n3.crashes = new Vitals.Crashes(3, true, "");
     cluster.n3.ram = new Vitals.Ram(400 << 20, 99, 360 << 20);
-    assertOnlyAilment("lack of memory (the limit is 400.0 MiB, and the database has 360.0 MiB)");
+    assertOnlyHealthProblem(
+        "lack of memory (the limit is 400.0 MiB, and the database has 360.0 MiB)");
   }
 
   @Test
@@ -309,7 +311,7 @@ class HealingTest {
     cluster.elect(cluster.n1);
     cluster.present.add(cluster.spare);
     cluster.n3.progress = new Vitals.Progress(9, 0, 0, true, true, 20_000, 1595, 0);
-    assertOnlyAilment("n3 is 20 s behind the other members and lacks 1595 revisions");
+    assertOnlyHealthProblem("n3 is 20 s behind the other members and lacks 1595 revisions");
     assertNoStepFor(1801);
     assertStepWithin(1, "(n3) so that a spare");
   }
@@ -322,22 +324,22 @@ class HealingTest {
     cluster.elect(cluster.n2);
     cluster.n3.disk = STALLED;
     assertNoStepFor(5);
-    cluster.n3.disk = SickCluster.FAST;
+    cluster.n3.disk = UnhealthyCluster.FAST;
     assertStepWithin(1, "leave cluster");
   }
 
   @Test
   void anotherNodesComparisonRemovesNobody() {
     cluster.n2.comparison = N1_DIFFERS;
-    assertOnlyAilment("the data of n1 differs from that of n2 and n3");
+    assertOnlyHealthProblem("the data of n1 differs from that of n2 and n3");
     assertNoStepFor(60);
   }
 
   @Test
   void nothingChangesWithoutAMajorityForOneVersion() {
     cluster.n1.comparison =
-        new Vitals.Comparison(SickCluster.ID, 9, List.of(List.of(1L), List.of(2L, 55L)));
-    assertOnlyAilment("no version has a majority: n1 against n2");
+        new Vitals.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 55L)));
+    assertOnlyHealthProblem("no version has a majority: n1 against n2");
     assertNoStepFor(60);
   }
 
@@ -349,8 +351,8 @@ class HealingTest {
     assertTrue(cluster.stepWithin(seconds).contains(words), () -> cluster.last.toString());
   }
 
-  private void assertOnlyAilment(String words) {
-    List<String> found = cluster.ailments();
+  private void assertOnlyHealthProblem(String words) {
+    List<String> found = cluster.healthProblems();
     assertTrue(found.size() == 1 && found.get(0).contains(words), found::toString);
   }
 }

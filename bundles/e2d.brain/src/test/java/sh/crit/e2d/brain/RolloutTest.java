@@ -108,7 +108,7 @@ class RolloutTest {
 
   @Test
   void aSmallerSizeKeepsThePodsWithTheLowestNumbers() {
-    SickCluster cluster = new SickCluster();
+    UnhealthyCluster cluster = new UnhealthyCluster();
     cluster.spec = ClusterSpec.of(1, "e2d", Duration.ofMinutes(30), Duration.ofMinutes(5));
     cluster.hosts = id -> "etcd-" + (3 - id) + ".etcd-peers.shop.svc.cluster.local";
     cluster.elect(cluster.n1);

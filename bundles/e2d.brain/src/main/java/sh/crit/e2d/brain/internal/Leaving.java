@@ -150,7 +150,11 @@ final class Leaving {
         .filter(m -> context.nodeOf(m).map(NodeInfo::etcdRunning).orElse(true))
         .sorted(
             Comparator.comparing((Member m) ->
-                    context.checkup().node(m.id()).flatMap(context.checkup()::sickness).isPresent())
+                    context
+                        .checkup()
+                        .node(m.id())
+                        .flatMap(context.checkup()::impairment)
+                        .isPresent())
                 .thenComparing(m -> Tenures.goes(context, m))
                 .thenComparingLong(Member::id))
         .toList();

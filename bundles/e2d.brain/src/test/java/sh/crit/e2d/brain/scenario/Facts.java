@@ -16,6 +16,7 @@ import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Fact;
+import sh.crit.e2d.brain.HealthHistory;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.brain.MemberFailures;
 import sh.crit.e2d.brain.Memory;
@@ -24,7 +25,6 @@ import sh.crit.e2d.brain.Observation;
 import sh.crit.e2d.brain.Observation.Heartbeat;
 import sh.crit.e2d.brain.Observation.StepReport;
 import sh.crit.e2d.brain.QuorumLossState;
-import sh.crit.e2d.brain.Sickness;
 import sh.crit.e2d.brain.SuccessorSigns;
 import sh.crit.e2d.brain.SuccessorSigns.Occupant;
 import sh.crit.e2d.brain.Turnover;
@@ -436,7 +436,7 @@ final class Facts {
             at),
         m.quorumLoss(),
         m.restoreProgress(),
-        Sickness.NONE,
+        HealthHistory.NONE,
         m.turnover());
   }
 }

@@ -17,7 +17,7 @@ public record Vitals(
     Crashes crashes,
     List<Link> links,
     Comparison comparison) {
-  /** A figure that could not be measured. It never counts as sick. */
+  /** A figure that could not be measured. It never counts as unhealthy. */
   public static final int UNKNOWN = -1;
 
   /** The vitals of a node that has measured nothing. */

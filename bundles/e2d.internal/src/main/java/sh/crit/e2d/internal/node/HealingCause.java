@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Why a node has acted on a sick member by itself. */
+/** Why a node has acted on an unhealthy member by itself. */
 public enum HealingCause {
   SICK_LEADER(23),
   HUNG_ETCD(24),

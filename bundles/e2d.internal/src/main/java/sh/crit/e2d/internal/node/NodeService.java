@@ -7,7 +7,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
@@ -77,8 +77,8 @@ public interface NodeService extends Appliance {
   /** Whether somebody else runs the cluster, and this node only looks after it. Never blocks. */
   boolean isCompanion();
 
-  /** The ailments as in {@link #nodeStatus}, from what is known already. Never blocks. */
-  List<Ailment> ailments();
+  /** The health problems as in {@link #nodeStatus}, from what is known already. Never blocks. */
+  List<HealthProblem> healthProblems();
 
   /** The restores that are under way on this node, that of the cluster first. Never blocks. */
   List<RestoreView> restores();

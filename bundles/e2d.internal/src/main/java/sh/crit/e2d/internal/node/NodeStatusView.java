@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.notice.Notice;
@@ -67,7 +67,7 @@ public record NodeStatusView(
     List<String> warnings,
     List<String> alarms,
     Optional<StandbyView> standby,
-    List<Ailment> ailments,
+    List<HealthProblem> ailments,
     List<RestoreView> restores,
     Optional<CompanionView> companion,
     List<Notice> codedWaits,
@@ -115,7 +115,7 @@ public record NodeStatusView(
 
   private NodeStatusView with(
       Optional<StandbyView> part,
-      List<Ailment> found,
+      List<HealthProblem> found,
       List<RestoreView> running,
       List<Notice> waits,
       List<Notice> warned,
@@ -151,8 +151,8 @@ public record NodeStatusView(
         health);
   }
 
-  /** The same with these ailments. */
-  public NodeStatusView withAilments(List<Ailment> found) {
+  /** The same with these health problems. */
+  public NodeStatusView withHealthProblems(List<HealthProblem> found) {
     return with(standby, found, restores, codedWaits, codedWarnings, backups);
   }
 
@@ -177,8 +177,8 @@ public record NodeStatusView(
         .anyMatch(each -> each.code().equals(code));
   }
 
-  /** The ailment of this node's own member. */
-  public Optional<Ailment> ownAilment() {
+  /** The health problem of this node's own member. */
+  public Optional<HealthProblem> ownHealthProblem() {
     return ailments.stream()
         .filter(each -> !node.isEmpty() && each.member().equals(node))
         .findFirst();

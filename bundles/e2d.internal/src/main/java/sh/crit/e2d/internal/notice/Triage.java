@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
@@ -237,7 +237,7 @@ public final class Triage {
       };
     }
     return forWaits()
-        .or(() -> status.ailments().stream().findFirst().map(Ailment::remedy))
+        .or(() -> status.ailments().stream().findFirst().map(HealthProblem::remedy))
         .orElseGet(this::forWarnings);
   }
 
@@ -410,7 +410,8 @@ public final class Triage {
 
   private boolean isInconsistent() {
     return warns(WarningCode.ALARM_CORRUPT, WarningCode.DATA_INCONSISTENT)
-        || status.ailments().stream().anyMatch(each -> each.cause() == Ailment.Cause.DATA_DIFFERS);
+        || status.ailments().stream()
+            .anyMatch(each -> each.cause() == HealthProblem.Cause.DATA_DIFFERS);
   }
 
   /** A store conflict is no proof: the other cluster may be unrelated or gone. */

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.HealthChecksView;
@@ -105,9 +105,9 @@ final class Answers {
     Optional<NodeStatusView> status = sources.appliance().map(NodeService::localStatus);
     Optional<String> refusal =
         status
-            .flatMap(NodeStatusView::ownAilment)
-            .filter(own -> own.cause() == Ailment.Cause.DATA_DIFFERS)
-            .map(Ailment::summary)
+            .flatMap(NodeStatusView::ownHealthProblem)
+            .filter(own -> own.cause() == HealthProblem.Cause.DATA_DIFFERS)
+            .map(HealthProblem::summary)
             .or(() -> status.filter(Answers::serves).flatMap(Answers::standbyRefusal));
     boolean ready = refusal.isEmpty() && status.filter(Answers::serves).isPresent();
     Map<String, Object> answer = new LinkedHashMap<>();

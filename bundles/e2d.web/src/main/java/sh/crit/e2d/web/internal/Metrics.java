@@ -96,7 +96,7 @@ final class Metrics {
     certificates(metrics, status.certificates());
     health(metrics, core.healthChecks());
     decisions(metrics, core.explain(1));
-    new SicknessMetrics(metrics)
+    new HealthProblemMetrics(metrics)
         .add(status.ailments(), core.vitals(), core.explain(Integer.MAX_VALUE));
   }
 

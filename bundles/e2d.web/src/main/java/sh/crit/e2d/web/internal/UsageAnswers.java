@@ -86,7 +86,7 @@ final class UsageAnswers {
     if (usage.isEmpty()) {
       return notice("The bundle e2d.keyspace, which counts the keys, is not active.");
     }
-    if (isSick()) {
+    if (isUnhealthy()) {
       return notice(
           "This member is unhealthy, so the page does not count its keys. Use the page of another node, or e2d usage.");
     }
@@ -107,11 +107,11 @@ final class UsageAnswers {
     }
   }
 
-  private boolean isSick() {
+  private boolean isUnhealthy() {
     return sources
         .appliance()
         .map(NodeService::localStatus)
-        .flatMap(NodeStatusView::ownAilment)
+        .flatMap(NodeStatusView::ownHealthProblem)
         .filter(own -> own.cause().impairs())
         .isPresent();
   }

@@ -7,27 +7,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 
 class AnswersTest {
   private final FakeSources sources = new FakeSources();
 
-  private boolean isReady(String member, Ailment.Cause cause) {
-    sources.ailments = List.of(new Ailment(member, cause, "its summary", ""));
+  private boolean isReady(String member, HealthProblem.Cause cause) {
+    sources.healthProblems = List.of(new HealthProblem(member, cause, "its summary", ""));
     return new Answers(sources, "1", Duration.ZERO).of("/ready").code() == Answer.OK;
   }
 
   @Test
-  void ofAllAilmentsOnlyItsOwnWrongDataMakesAMemberUnready() {
-    for (Ailment.Cause cause : Ailment.Cause.values()) {
-      assertEquals(cause != Ailment.Cause.DATA_DIFFERS, isReady("n1", cause), cause.name());
+  void ofAllHealthProblemsOnlyItsOwnWrongDataMakesAMemberUnready() {
+    for (HealthProblem.Cause cause : HealthProblem.Cause.values()) {
+      assertEquals(cause != HealthProblem.Cause.DATA_DIFFERS, isReady("n1", cause), cause.name());
       assertTrue(isReady("n3", cause) && isReady("", cause), cause.name());
     }
   }
 
   @Test
   void readinessDoesNotWaitForOtherMembers() {
-    assertTrue(isReady("n3", Ailment.Cause.HUNG));
+    assertTrue(isReady("n3", HealthProblem.Cause.HUNG));
     assertEquals(0, sources.statusAsked.get());
   }
 
@@ -35,7 +35,8 @@ class AnswersTest {
   void readinessIsNotCachedForLong() {
     Answers answers = new Answers(sources, "1", Duration.ofHours(1));
     assertEquals(Answer.OK, answers.of("/ready").code());
-    sources.ailments = List.of(new Ailment("n1", Ailment.Cause.DATA_DIFFERS, "its summary", ""));
+    sources.healthProblems =
+        List.of(new HealthProblem("n1", HealthProblem.Cause.DATA_DIFFERS, "its summary", ""));
     await().until(() -> answers.of("/ready").code() != Answer.OK);
   }
 }

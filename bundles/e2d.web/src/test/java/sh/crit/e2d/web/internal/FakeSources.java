@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Vitals;
@@ -57,7 +57,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public volatile List<MassDeletionView> deletions = List.of();
   volatile Optional<EtcdUsers> users = Optional.empty();
   public volatile boolean there = true;
-  public volatile List<Ailment> ailments = List.of();
+  public volatile List<HealthProblem> healthProblems = List.of();
   public volatile Vitals vitals = Vitals.NONE;
   private volatile List<RestoreView> restores = List.of();
   public volatile int situation = 2;
@@ -244,7 +244,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         List.of("not answering: " + words),
         List.of(),
         standby,
-        ailments,
+        healthProblems,
         restores,
         companion,
         WarningCode.OTHER.all(List.of(words)),
@@ -273,8 +273,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public List<Ailment> ailments() {
-    return ailments;
+  public List<HealthProblem> healthProblems() {
+    return healthProblems;
   }
 
   @Override
@@ -299,7 +299,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   /** Gives n1 a slow disk, all figures, and a healing in its past. */
-  void fallSick() {
+  void fallUnhealthy() {
     situation = 24;
     vitals =
         new Vitals(
@@ -311,10 +311,13 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
             Vitals.Crashes.NONE,
             List.of(new Vitals.Link("http://127.0.0.3:2380", List.of(), 2, -1500)),
             new Vitals.Comparison(1, 9, List.of(List.of(1L, 3L))));
-    ailments =
+    healthProblems =
         List.of(
-            new Ailment(
-                "n1", Ailment.Cause.SLOW_DISK, "n1 syncs slower than " + words, "replace it"));
+            new HealthProblem(
+                "n1",
+                HealthProblem.Cause.SLOW_DISK,
+                "n1 syncs slower than " + words,
+                "replace it"));
   }
 
   @Override

@@ -91,10 +91,10 @@ class KeysOverHttpTest {
   }
 
   @Test
-  void neitherAMadeUpPrefixNorASickMemberIsCounted() throws Exception {
+  void neitherAMadeUpPrefixNorAnUnhealthyMemberIsCounted() throws Exception {
     serve(true);
     assertEquals(404, client.send(request("usage?shops/"), BodyHandlers.discarding()).statusCode());
-    sources.fallSick();
+    sources.fallUnhealthy();
     assertTrue(get("usage").contains("This member is unhealthy"));
 
     assertEquals(List.of(), sources.usage.asked);

@@ -38,7 +38,7 @@ class MetricsPageTest {
   @BeforeEach
   void ask() throws IOException {
     FakeSources sources = new FakeSources();
-    sources.fallSick();
+    sources.fallUnhealthy();
     sources.restore();
     sources.companion = Optional.of(new CompanionView(true, "n1"));
     sources.deletions = List.of(FakeSources.deletion(7, 120, Instant.EPOCH, true));
@@ -101,7 +101,7 @@ class MetricsPageTest {
     assertTrue(metrics.contains("\ne2d_disk_sync_seconds 0.85\n"), metrics);
     assertTrue(metrics.contains("\ne2d_memory_used_ratio 0.4\n"), metrics);
     MetricsText unknown = new MetricsText();
-    new SicknessMetrics(unknown).add(List.of(), Vitals.NONE, List.of());
+    new HealthProblemMetrics(unknown).add(List.of(), Vitals.NONE, List.of());
     assertEquals(0, unknown.all().size());
   }
 }

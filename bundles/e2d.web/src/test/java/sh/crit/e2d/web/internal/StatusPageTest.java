@@ -318,8 +318,8 @@ class StatusPageTest {
   }
 
   @Test
-  void aSickMemberIsOnTopOnItsCardAndInTheTimeLine() {
-    sources.fallSick();
+  void anUnhealthyMemberIsOnTopOnItsCardAndInTheTimeLine() {
+    sources.fallUnhealthy();
     browser.awaitText("#sentence", "Degraded: n1 syncs slower than <img");
     String card = browser.awaitText("[data-role=leader]", "850 ms");
     for (String words : List.of("unhealthy", "slower than <img", "40 % of 1 GiB", "Zone <b>a")) {

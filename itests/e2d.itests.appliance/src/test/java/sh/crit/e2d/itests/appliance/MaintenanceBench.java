@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * The client of {@code itests/lib/client.sh}. Each line of its input names the period that has just
  * ended, and is answered with one line of figures. After a period named "-" the lock is not read,
- * because that may take long on a sick member.
+ * because that may take long on an unhealthy member.
  */
 public final class MaintenanceBench {
   private MaintenanceBench() {}

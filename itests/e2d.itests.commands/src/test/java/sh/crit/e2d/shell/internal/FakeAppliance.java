@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.DiscoveryView;
@@ -117,7 +117,7 @@ public final class FakeAppliance implements ClusterManager {
   }
 
   @Override
-  public List<Ailment> ailments() {
+  public List<HealthProblem> healthProblems() {
     return List.of();
   }
 

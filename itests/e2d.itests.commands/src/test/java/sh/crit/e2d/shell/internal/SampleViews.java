@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.node.Assessment;
@@ -47,8 +47,9 @@ public final class SampleViews {
           "",
           "");
 
-  public static final Ailment SLOW =
-      new Ailment("alpha", Ailment.Cause.SLOW_DISK, "the disk of alpha is slow", "replace it");
+  public static final HealthProblem SLOW =
+      new HealthProblem(
+          "alpha", HealthProblem.Cause.SLOW_DISK, "the disk of alpha is slow", "replace it");
 
   private SampleViews() {}
 

@@ -56,7 +56,7 @@ class BootstrapPowerCutSimTest {
             false,
             false);
     return new Simulation(
-        new FaultSchedule(plan, FaultKind.SICK, List.of(), false, 0), Variant.REAL);
+        new FaultSchedule(plan, FaultKind.UNHEALTHY, List.of(), false, 0), Variant.REAL);
   }
 
   private static void cutPower(Simulation sim, String stages) {

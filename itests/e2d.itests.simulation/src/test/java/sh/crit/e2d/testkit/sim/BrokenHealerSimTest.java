@@ -11,14 +11,14 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.HealthHistory;
 import sh.crit.e2d.brain.Observation;
-import sh.crit.e2d.brain.Sickness;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.DecisionMaker;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 
-/** Shows that the simulator detects each kind of wrong action on a sick member. */
+/** Shows that the simulator detects each kind of wrong action on an unhealthy member. */
 class BrokenHealerSimTest {
   private static void assertDetected(
       String message, int size, DecisionMaker brain, Consumer<DirectedRun> faults) {
@@ -99,10 +99,13 @@ class BrokenHealerSimTest {
   void forgettingTheProbation() {
     DecisionMaker forgetful =
         (spec, seen, memory, now) -> {
-          Sickness forgiven =
-              new Sickness(
-                  memory.sickness().leaderSince(), Map.of(), Map.of(), Sickness.Probation.NONE);
-          return Brain.decide(spec, seen, memory.withSickness(forgiven), now);
+          HealthHistory forgiven =
+              new HealthHistory(
+                  memory.healthHistory().leaderSince(),
+                  Map.of(),
+                  Map.of(),
+                  HealthHistory.Probation.NONE);
+          return Brain.decide(spec, seen, memory.withHealthHistory(forgiven), now);
         };
     assertDetected(
         "back and forth",

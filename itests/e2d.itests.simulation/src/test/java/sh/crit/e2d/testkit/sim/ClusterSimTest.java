@@ -60,16 +60,18 @@ class ClusterSimTest {
     play(nodes, firstSeed + quick * percent / HUNDRED, (schedules - quick) * percent / HUNDRED);
   }
 
-  /** The same with members that are alive but sick; {@code -De2d.sim.sick=N} runs N schedules. */
+  /**
+   * The same with members that are alive but unhealthy; {@code -De2d.sim.sick=N} runs N schedules.
+   */
   @Tag("long")
   @Test
   void healingMakesNothingWorse() throws IOException {
     int tenth = Math.max(1, Integer.getInteger("e2d.sim.sick", 60) / 10);
     List<Campaign> all =
         List.of(
-            Campaign.of(1, firstSeed, tenth, FaultSchedule::sick),
-            Campaign.of(3, firstSeed, 6 * tenth, FaultSchedule::sick),
-            Campaign.of(5, firstSeed, 3 * tenth, FaultSchedule::sick));
+            Campaign.of(1, firstSeed, tenth, FaultSchedule::unhealthy),
+            Campaign.of(3, firstSeed, 6 * tenth, FaultSchedule::unhealthy),
+            Campaign.of(5, firstSeed, 3 * tenth, FaultSchedule::unhealthy));
     CampaignReport.write("sick", Campaign.report(all));
     all.forEach(Campaign::requireNoViolation);
     assertTrue(all.stream().anyMatch(c -> !c.cures().isEmpty()), "no node has healed anything");

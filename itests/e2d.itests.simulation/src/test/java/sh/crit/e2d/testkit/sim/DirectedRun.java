@@ -45,7 +45,7 @@ final class DirectedRun {
     sim =
         new Simulation(
             new FaultSchedule(
-                plan, FaultKind.SICK, List.of(), false, Integer.getInteger("e2d.sim.luck", 0)),
+                plan, FaultKind.UNHEALTHY, List.of(), false, Integer.getInteger("e2d.sim.luck", 0)),
             variant);
     sim.begin();
     await(60, () -> voters().size() == size);
@@ -71,7 +71,7 @@ final class DirectedRun {
     assertTrue(condition.getAsBoolean(), this::report);
   }
 
-  /** Lets time pass, and requires that no node has ever acted on a sick member. */
+  /** Lets time pass, and requires that no node has ever acted on an unhealthy member. */
   void assertNoActionFor(int seconds) {
     pass(seconds);
     assertEquals(Map.of(), cures(), this::report);

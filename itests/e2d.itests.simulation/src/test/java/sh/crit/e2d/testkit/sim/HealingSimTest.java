@@ -22,11 +22,11 @@ import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 class HealingSimTest {
   @ParameterizedTest
   @EnumSource(names = {"SLOW_DISK", "LACKS_PROCESSOR"})
-  void movesTheLeadershipFromASickLeaderOnce(Affliction affliction) {
+  void movesTheLeadershipFromAnUnhealthyLeaderOnce(Affliction affliction) {
     DirectedRun run = new DirectedRun(3, 0);
-    Machine sick = run.leader();
-    sick.host().suffer(affliction, true);
-    run.await(20, () -> !sick.leads());
+    Machine unhealthy = run.leader();
+    unhealthy.host().suffer(affliction, true);
+    run.await(20, () -> !unhealthy.leads());
     run.pass(60);
     assertEquals(Map.of(Situation.SICK_LEADER, 1), run.cures());
   }
@@ -35,7 +35,7 @@ class HealingSimTest {
   @ParameterizedTest
   @CsvSource({"3, 1772", "5, 2719"})
   void nobodyCopiesALeaderThatDoubtsItsOwnData(int nodes, long seed) {
-    Campaign.of(nodes, seed, 1, FaultSchedule::sick).requireNoViolation();
+    Campaign.of(nodes, seed, 1, FaultSchedule::unhealthy).requireNoViolation();
   }
 
   @Test
@@ -48,7 +48,7 @@ class HealingSimTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SLOW_DISK", "STALLED_DISK", "LACKS_PROCESSOR", "CRASHING"})
-  void doesNothingWhenAllAreSickAlike(Affliction affliction) {
+  void doesNothingWhenAllAreUnhealthyAlike(Affliction affliction) {
     DirectedRun run = new DirectedRun(3, 1);
     run.machines().forEach(m -> m.host().suffer(affliction, true));
     run.assertNoActionFor(60);
@@ -76,8 +76,8 @@ class HealingSimTest {
   @Test
   void aLeaderInADeadlockIsRelievedBeforeItIsRestarted() {
     DirectedRun run = new DirectedRun(3, 0);
-    Machine sick = run.leader();
-    sick.host().server().orElseThrow().deadlock(true);
+    Machine unhealthy = run.leader();
+    unhealthy.host().server().orElseThrow().deadlock(true);
     run.await(10, () -> run.voters().stream().anyMatch(Machine::leads));
     assertEquals(Map.of(), run.cures());
     run.await(60, run::isWhole);
@@ -104,10 +104,10 @@ class HealingSimTest {
   @Test
   void aNodeLeavesAlthoughItsEtcdHangs() {
     DirectedRun run = new DirectedRun(3, 0);
-    Machine sick = run.followers().get(0);
-    DirectedRun.hang(sick);
-    run.operation(sick, Operation.Kind.LEAVE);
-    run.await(60, () -> sick.host().disk().data().isEmpty());
+    Machine unhealthy = run.followers().get(0);
+    DirectedRun.hang(unhealthy);
+    run.operation(unhealthy, Operation.Kind.LEAVE);
+    run.await(60, () -> unhealthy.host().disk().data().isEmpty());
   }
 
   @ParameterizedTest
@@ -127,22 +127,22 @@ class HealingSimTest {
   @CsvSource({"3, 1, STALLED_DISK", "3, 1, CRASHING", "5, 2, CRASHING"})
   void sparesTakeThePlacesOfUselessMembers(int size, int useless, Affliction affliction) {
     DirectedRun run = new DirectedRun(size, useless);
-    List<Machine> sick = run.followers().subList(0, useless);
-    sick.forEach(m -> m.host().suffer(affliction, true));
-    run.await(useless * 150, () -> run.isWhole() && Collections.disjoint(run.voters(), sick));
+    List<Machine> unhealthy = run.followers().subList(0, useless);
+    unhealthy.forEach(m -> m.host().suffer(affliction, true));
+    run.await(useless * 150, () -> run.isWhole() && Collections.disjoint(run.voters(), unhealthy));
     assertEquals(Map.of(Situation.USELESS_MEMBER, useless), run.cures());
   }
 
   @Test
-  void theSickNodeLeavesItsPlaceEvenToASlowSpare() {
+  void theUnhealthyNodeLeavesItsPlaceEvenToASlowSpare() {
     DirectedRun run = new DirectedRun(3, 1);
-    Machine sick = run.followers().get(0);
+    Machine unhealthy = run.followers().get(0);
     Machine spare =
         run.machines().stream().filter(m -> m.host().server().isEmpty()).findFirst().orElseThrow();
     run.voters().forEach(m -> run.network().block(Channel.CLIENT, spare.node(), m.node()));
-    sick.host().suffer(Affliction.CRASHING, true);
-    run.await(150, () -> sick.host().disk().data().isEmpty());
-    sick.host().suffer(Affliction.CRASHING, false);
+    unhealthy.host().suffer(Affliction.CRASHING, true);
+    run.await(150, () -> unhealthy.host().disk().data().isEmpty());
+    unhealthy.host().suffer(Affliction.CRASHING, false);
     run.pass(20);
     run.network().heal();
     run.await(30, () -> run.voters().contains(spare));
@@ -152,7 +152,7 @@ class HealingSimTest {
   @Test
   void initialMembersThatAllHangBreakNoInvariant() {
     assertEquals(
-        Optional.empty(), Shrinker.play(FaultSchedule.sick(Plan.of(607, 3)), Variant.REAL));
+        Optional.empty(), Shrinker.play(FaultSchedule.unhealthy(Plan.of(607, 3)), Variant.REAL));
   }
 
   @Test

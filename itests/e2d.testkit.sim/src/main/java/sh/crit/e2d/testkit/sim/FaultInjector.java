@@ -13,7 +13,7 @@ final class FaultInjector {
   private final MachineFaults machines;
   private final NetworkFaults network;
   private final Operator operator;
-  private final SickFaults sick;
+  private final UnhealthyFaults unhealthy;
   private final RestoreElsewhere elsewhere;
   private final Map<FaultKind, Integer> injected = new EnumMap<>(FaultKind.class);
 
@@ -22,7 +22,7 @@ final class FaultInjector {
     this.world = sim.world();
     this.network = new NetworkFaults(sim);
     this.operator = new Operator(sim);
-    this.sick = new SickFaults(sim);
+    this.unhealthy = new UnhealthyFaults(sim);
     this.elsewhere = new RestoreElsewhere(sim);
     this.machines = new MachineFaults(sim, operator);
   }
@@ -41,8 +41,8 @@ final class FaultInjector {
     List<Machine> all = sim.machines();
     Machine machine = all.get(planned.place() % all.size());
     SeededRandom random = planned.random();
-    if (FaultKind.SICK.contains(planned.fault())) {
-      sick.inject(planned.fault(), machine, random);
+    if (FaultKind.UNHEALTHY.contains(planned.fault())) {
+      unhealthy.inject(planned.fault(), machine, random);
       return;
     }
     switch (planned.fault()) {
@@ -90,8 +90,8 @@ final class FaultInjector {
     sim.machines().forEach(Machine::mount);
     sim.machines().forEach(Machine::startAppliance);
     operator.end();
-    if (sim.schedule().hasSickness()) {
-      sick.end();
+    if (sim.schedule().hasImpairment()) {
+      unhealthy.end();
     }
   }
 }

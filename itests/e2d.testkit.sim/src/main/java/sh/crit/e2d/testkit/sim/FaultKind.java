@@ -70,8 +70,8 @@ public enum FaultKind {
   /** A bundle swap replaces the engine. The supervisor stays, and knows how old its etcd is. */
   BUNDLE_SWAP(16);
 
-  /** The kinds that concern members which are alive but sick. */
-  public static final Set<FaultKind> SICK =
+  /** The kinds that concern members which are alive but unhealthy. */
+  public static final Set<FaultKind> UNHEALTHY =
       Collections.unmodifiableSet(EnumSet.range(ONE_DISK_SLOW, MANUAL_HEALING));
 
   /** The kinds that are mixed by default. A further one would change the schedule of every seed. */

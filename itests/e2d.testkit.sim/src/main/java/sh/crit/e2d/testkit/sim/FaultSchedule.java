@@ -51,11 +51,11 @@ public record FaultSchedule(
   }
 
   /**
-   * Returns a schedule with sick members. The seed says how dense it is, and whether all other
+   * Returns a schedule with unhealthy members. The seed says how dense it is, and whether all other
    * faults come too.
    */
-  public static FaultSchedule sick(Plan plan) {
-    Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.SICK);
+  public static FaultSchedule unhealthy(Plan plan) {
+    Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.UNHEALTHY);
     kinds.addAll(plan.seed() % 2 == 0 ? FaultKind.MIXED : Set.of(FaultKind.ORDER_PAUSE));
     if (plan.seed() % 4 < 2) {
       kinds.add(FaultKind.RESPITE);
@@ -63,9 +63,9 @@ public record FaultSchedule(
     return of(plan, kinds);
   }
 
-  /** Whether members fall sick. Only then do nodes measure their vitals. */
-  boolean hasSickness() {
-    return !Collections.disjoint(kinds, FaultKind.SICK);
+  /** Whether members fall unhealthy. Only then do nodes measure their vitals. */
+  boolean hasImpairment() {
+    return !Collections.disjoint(kinds, FaultKind.UNHEALTHY);
   }
 
   /** Returns a copy with only these faults, by number. */

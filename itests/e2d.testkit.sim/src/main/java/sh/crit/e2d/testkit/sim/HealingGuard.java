@@ -20,8 +20,9 @@ import sh.crit.e2d.testkit.sim.etcd.RaftCommand;
 import sh.crit.e2d.testkit.sim.etcd.RaftMembership;
 
 /**
- * Checks each action on a sick member against what was really the case: that it makes nothing worse
- * (invariant 15), and that values which the majority contradicts do not spread (invariant 14).
+ * Checks each action on an unhealthy member against what was really the case: that it makes nothing
+ * worse (invariant 15), and that values which the majority contradicts do not spread (invariant
+ * 14).
  */
 final class HealingGuard {
   private static final long SECOND = 1_000_000_000L;
@@ -45,7 +46,7 @@ final class HealingGuard {
 
   private final Map<Integer, Long> deposedAt = new HashMap<>();
 
-  /** The node whose sick member was removed last, until another voter is promoted. */
+  /** The node whose unhealthy member was removed last, until another voter is promoted. */
   private Optional<Machine> vacated = Optional.empty();
 
   HealingGuard(Simulation sim) {
@@ -179,12 +180,12 @@ final class HealingGuard {
   }
 
   private void deposing(Machine by, Machine leader) {
-    HealthRecord sick = of(leader);
+    HealthRecord unhealthy = of(leader);
     require(
-        sick.lately(State.BROKEN_LINK)
-            || sick.lately(State.FAILS)
-            || (sick.lately(State.BAD_DISK) && of(by).lately(State.GOOD_DISK))
-            || (sick.lately(State.LACKS_PROCESSOR) && of(by).lately(State.HAS_PROCESSOR)),
+        unhealthy.lately(State.BROKEN_LINK)
+            || unhealthy.lately(State.FAILS)
+            || (unhealthy.lately(State.BAD_DISK) && of(by).lately(State.GOOD_DISK))
+            || (unhealthy.lately(State.LACKS_PROCESSOR) && of(by).lately(State.HAS_PROCESSOR)),
         by,
         "deposes a leader that is no worse than itself");
   }

@@ -242,7 +242,7 @@ final class Machine {
     EtcdCluster client = client(scheduler);
     SimProcess process = life.process;
     SimVitals vitals = new SimVitals(sim, this, process, scheduler);
-    if (sim.schedule().hasSickness()) {
+    if (sim.schedule().hasImpairment()) {
       vitals.start();
     }
     return new EngineParts(

@@ -69,13 +69,15 @@ final class SimVitals implements VitalsSource {
 
   @Override
   public Vitals vitals() {
-    if (!sim.schedule().hasSickness()) {
+    if (!sim.schedule().hasImpairment()) {
       return unsampled();
     }
     return machine.measures() ? latest : Vitals.NONE;
   }
 
-  /** Schedules without sick members take no samples, and only tell of a start that never ends. */
+  /**
+   * Schedules without unhealthy members take no samples, and only tell of a start that never ends.
+   */
   private Vitals unsampled() {
     Vitals none = Vitals.NONE;
     if (host.server().filter(etcd -> !etcd.serves() && etcd.age() > LONG_START).isEmpty()) {

@@ -66,7 +66,7 @@ public final class Simulation {
     this.invariants =
         new Invariants(network, this::smallestSize, this::hosts, store, this::isGivenUp, healing);
     this.etcds =
-        new EtcdNet(world, network, invariants, schedule.hasSickness() || life.isPresent());
+        new EtcdNet(world, network, invariants, schedule.hasImpairment() || life.isPresent());
     world.afterEach(new DataGuard(invariants, most, this::hosts)::check);
     this.group = life.map(of -> new MachineGroup(this, of));
     invariants.consent().removeAfter(healthTimeout());
@@ -148,7 +148,7 @@ public final class Simulation {
     writeLater();
     FaultInjector faults = new FaultInjector(this);
     faults.begin();
-    if (schedule.hasSickness()) {
+    if (schedule.hasImpairment()) {
       healing.watch();
     }
     return faults;
@@ -333,7 +333,7 @@ public final class Simulation {
    * @param interrupted whether the bootstrap was interrupted so that only an operator can continue
    * @param acknowledged the number of acknowledged writes
    * @param faults how many faults of each kind there were
-   * @param cures how often nodes acted on a sick member, by the situation
+   * @param cures how often nodes acted on an unhealthy member, by the situation
    * @param checks how often an invariant was checked
    * @param events the number of events
    * @param nanos virtual time

@@ -9,15 +9,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
- * Judges the vitals of all present nodes. Each gets one ailment at most: the one that explains its
- * others. It needs no quorum, because a sick member may be the reason why there is none.
+ * Judges the vitals of all present nodes. Each gets one health problem at most: the one that
+ * explains its others. It needs no quorum, because an unhealthy member may be the reason why there
+ * is none.
  */
 public final class Checkup {
   private static final long HUNG_MILLIS = 10_000;
@@ -28,7 +29,7 @@ public final class Checkup {
 
   private final DataVersions versions;
   private final Slowness slowness;
-  private final Map<String, Ailment> byName = new TreeMap<>();
+  private final Map<String, HealthProblem> byName = new TreeMap<>();
 
   Checkup(RuleContext context) {
     members = context.cluster().map(ClusterReading::members).orElse(context.data().members());
@@ -62,21 +63,21 @@ public final class Checkup {
           .or(() -> links.port(node, Vitals.Port.CLIENT))
           .or(() -> links.port(node, Vitals.Port.GOSSIP))
           .or(() -> links.clock(node))
-          .ifPresent(ailment -> byName.put(node.name(), ailment));
+          .ifPresent(healthProblem -> byName.put(node.name(), healthProblem));
     }
   }
 
-  /** The ailments of single nodes and of the whole cluster, the most urgent first. */
-  public List<Ailment> ailments() {
-    List<Ailment> all = new ArrayList<>(byName.values());
+  /** The health problems of single nodes and of the whole cluster, the most urgent first. */
+  public List<HealthProblem> healthProblems() {
+    List<HealthProblem> all = new ArrayList<>(byName.values());
     versions.undecided(nodes).ifPresent(all::add);
     all.addAll(slowness.ofAll());
-    all.sort(Comparator.comparing(Ailment::cause));
+    all.sort(Comparator.comparing(HealthProblem::cause));
     return List.copyOf(all);
   }
 
-  /** The node's ailment, unless that is a mere warning. */
-  public Optional<Ailment> sickness(MeasuredNode node) {
+  /** The node's health problem, unless that is a mere warning. */
+  public Optional<HealthProblem> impairment(MeasuredNode node) {
     return Optional.ofNullable(byName.get(node.name())).filter(a -> a.cause().impairs());
   }
 
@@ -145,7 +146,7 @@ public final class Checkup {
         && (!progress.answersPeers() || progress.served());
   }
 
-  public Optional<Ailment> hung(MeasuredNode node) {
+  public Optional<HealthProblem> hung(MeasuredNode node) {
     return !isHung(node)
         ? Optional.empty()
         : node.has(
@@ -168,7 +169,7 @@ public final class Checkup {
         : "if e2d does not restart it within a minute, kill that etcd with SIGKILL";
   }
 
-  private static Optional<Ailment> files(MeasuredNode node) {
+  private static Optional<HealthProblem> files(MeasuredNode node) {
     long limit = node.vitals().progress().reachedFileLimit();
     return limit <= 0 || !node.running()
         ? Optional.empty()
@@ -182,7 +183,7 @@ public final class Checkup {
             "look for a client that leaks connections, or raise the limit (LimitNOFILE) and restart etcd");
   }
 
-  private static Optional<Ailment> crashLoop(MeasuredNode node) {
+  private static Optional<HealthProblem> crashLoop(MeasuredNode node) {
     if (!node.isInCrashLoop()) {
       return Optional.empty();
     }
@@ -204,7 +205,7 @@ public final class Checkup {
             "read etcd's log on that node and fix the cause, or replace the node");
   }
 
-  private static Optional<Ailment> brokenDisk(MeasuredNode node) {
+  private static Optional<HealthProblem> brokenDisk(MeasuredNode node) {
     Vitals.Disk disk = node.vitals().disk();
     if (!disk.failure().isEmpty()) {
       return node.has(
@@ -223,7 +224,7 @@ public final class Checkup {
             "check whether its volume is detached or its file system is frozen");
   }
 
-  private static Optional<Ailment> behind(MeasuredNode node) {
+  private static Optional<HealthProblem> behind(MeasuredNode node) {
     Vitals.Progress progress = node.vitals().progress();
     if (node.isBehind() && progress.silentMillis() > progress.behindMillis()) {
       return Optional.of(standstill(node));
@@ -242,8 +243,8 @@ public final class Checkup {
             "if it does not catch up, run e2d doctor");
   }
 
-  public static Ailment standstill(MeasuredNode node) {
-    return new Ailment(
+  public static HealthProblem standstill(MeasuredNode node) {
+    return new HealthProblem(
         node.name(),
         Cause.BEHIND,
         "etcd on "
@@ -253,7 +254,7 @@ public final class Checkup {
         "wait if it is being defragmented; e2d restarts it if it makes no progress");
   }
 
-  private static Optional<Ailment> memory(MeasuredNode node) {
+  private static Optional<HealthProblem> memory(MeasuredNode node) {
     long used = node.vitals().ram().usedPercent();
     return used < MEMORY_PERCENT
         ? Optional.empty()

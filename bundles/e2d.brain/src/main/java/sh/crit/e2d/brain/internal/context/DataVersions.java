@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.brain.ClusterSpec;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Vitals;
 
@@ -50,8 +50,10 @@ public final class DataVersions {
     return some.stream().filter(m -> !m.learner()).count();
   }
 
-  /** The ailment of a node that the majority contradicts, as one of the witnesses has found. */
-  public Optional<Ailment> differing(MeasuredNode node, List<MeasuredNode> witnesses) {
+  /**
+   * The health problem of a node that the majority contradicts, as one of the witnesses has found.
+   */
+  public Optional<HealthProblem> differing(MeasuredNode node, List<MeasuredNode> witnesses) {
     for (MeasuredNode witness : witnesses) {
       for (List<Member> version : versions(witness)) {
         List<Member> majority = majority(witness);
@@ -121,7 +123,7 @@ public final class DataVersions {
   }
 
   /** A difference in which no version has a majority. */
-  Optional<Ailment> undecided(List<MeasuredNode> witnesses) {
+  Optional<HealthProblem> undecided(List<MeasuredNode> witnesses) {
     if (witnesses.stream().anyMatch(w -> versions(w).size() > 1 && !majority(w).isEmpty())) {
       return Optional.empty();
     }
@@ -130,7 +132,7 @@ public final class DataVersions {
         .filter(found -> found.size() > 1)
         .findFirst()
         .map(found ->
-            new Ailment(
+            new HealthProblem(
                 "",
                 Cause.DATA_DIFFERS,
                 "the members' data differs, and no version has a majority: "

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.LocalNode;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -145,7 +145,7 @@ public record MeasuredNode(
     return Optional.empty();
   }
 
-  Optional<Ailment> has(Cause cause, String summary, String remedy) {
-    return Optional.of(new Ailment(name(), cause, summary, remedy));
+  Optional<HealthProblem> has(Cause cause, String summary, String remedy) {
+    return Optional.of(new HealthProblem(name(), cause, summary, remedy));
   }
 }

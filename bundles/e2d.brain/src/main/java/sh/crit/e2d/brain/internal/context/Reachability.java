@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
@@ -31,7 +31,7 @@ public final class Reachability {
             .toList();
   }
 
-  Optional<Ailment> port(MeasuredNode node, Vitals.Port port) {
+  Optional<HealthProblem> port(MeasuredNode node, Vitals.Port port) {
     List<MeasuredNode> cutOff = broken ? cutOff(node, port) : List.of();
     if (cutOff.isEmpty() || node.member().isEmpty()) {
       return Optional.empty();
@@ -85,7 +85,7 @@ public final class Reachability {
     };
   }
 
-  Optional<Ailment> clock(MeasuredNode node) {
+  Optional<HealthProblem> clock(MeasuredNode node) {
     if (!node.hasLink(link -> link.clockAheadMillis() != 0)) {
       return Optional.empty();
     }

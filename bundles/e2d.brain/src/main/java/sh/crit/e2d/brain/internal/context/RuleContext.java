@@ -120,7 +120,7 @@ public final class RuleContext {
         && !silent.gossip().equals(self().gossip());
   }
 
-  /** Which of the present nodes are sick. */
+  /** Which of the present nodes are unhealthy. */
   public Checkup checkup() {
     return checkup;
   }

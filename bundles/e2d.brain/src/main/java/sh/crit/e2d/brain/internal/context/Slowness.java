@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
@@ -33,8 +33,8 @@ public final class Slowness {
     this.quorum = quorum;
   }
 
-  /** Whether a node is known to be much better than a sick one, in what that one lacks. */
-  public boolean isMuchBetter(MeasuredNode node, MeasuredNode sick, Cause cause) {
+  /** Whether a node is known to be much better than an unhealthy one, in what that one lacks. */
+  public boolean isMuchBetter(MeasuredNode node, MeasuredNode unhealthy, Cause cause) {
     return switch (cause) {
       case DISK_FAILS, DISK_STALLED, SLOW_DISK ->
           sync(node) >= 0
@@ -42,15 +42,16 @@ public final class Slowness {
               && (cause == Cause.DISK_FAILS
                   || isFarBelow(
                       diskDelay(node),
-                      cause == Cause.SLOW_DISK ? sync(sick) : diskDelay(sick),
+                      cause == Cause.SLOW_DISK ? sync(unhealthy) : diskDelay(unhealthy),
                       diskDelay(node) * 2 >= node.heartbeatMillis()));
       case LACKS_PROCESSOR ->
           isFarBelow(
               node.vitals().processor().slowdown(),
-              sick.vitals().processor().slowdown(),
+              unhealthy.vitals().processor().slowdown(),
               waitsForProcessor(node));
       case SLOW_LINKS ->
-          isFarBelow(roundTrip(node), roundTrip(sick), roundTrip(node) >= node.heartbeatMillis());
+          isFarBelow(
+              roundTrip(node), roundTrip(unhealthy), roundTrip(node) >= node.heartbeatMillis());
       case PEER_PORT_UNREACHABLE -> !node.vitals().links().isEmpty();
       case HUNG, BEHIND -> node.vitals().progress().served();
       default -> false;
@@ -67,7 +68,7 @@ public final class Slowness {
         .min(Comparator.comparing(MeasuredNode::name));
   }
 
-  Optional<Ailment> disk(MeasuredNode node) {
+  Optional<HealthProblem> disk(MeasuredNode node) {
     if (sync(node) * 2 < node.heartbeatMillis()) {
       return Optional.empty();
     }
@@ -88,7 +89,7 @@ public final class Slowness {
                 FASTER_DISK));
   }
 
-  Optional<Ailment> processor(MeasuredNode node) {
+  Optional<HealthProblem> processor(MeasuredNode node) {
     Vitals.Processor processor = node.vitals().processor();
     boolean lacks =
         node.running()
@@ -108,7 +109,7 @@ public final class Slowness {
             MORE_PROCESSOR);
   }
 
-  Optional<Ailment> links(MeasuredNode node) {
+  Optional<HealthProblem> links(MeasuredNode node) {
     if (!node.hasLink(link -> link.roundTripMillis() >= node.heartbeatMillis())
         || roundTrip(node) < node.heartbeatMillis()) {
       return Optional.empty();
@@ -129,12 +130,12 @@ public final class Slowness {
   }
 
   /** What all voters have alike. No action helps against it. */
-  List<Ailment> ofAll() {
-    List<Ailment> found = new ArrayList<>();
+  List<HealthProblem> ofAll() {
+    List<HealthProblem> found = new ArrayList<>();
     if (all(Slowness::missesHeartbeats)) {
       long best = voters.stream().mapToLong(Slowness::sync).min().orElseThrow();
       found.add(
-          new Ailment(
+          new HealthProblem(
               "",
               Cause.SLOW_DISK,
               "the disks of all members are slow: a sync takes at least "
@@ -145,7 +146,7 @@ public final class Slowness {
     }
     if (all(Slowness::isStarved)) {
       found.add(
-          new Ailment(
+          new HealthProblem(
               "",
               Cause.LACKS_PROCESSOR,
               "all members are short of CPU: etcd spends most of its time waiting for a CPU",

@@ -8,8 +8,8 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
@@ -37,7 +37,7 @@ final class DifferingMember {
    * A new member gets its data from the leader, so the leader must have the right version first.
    */
   private static Healing.Treatment treatment(
-      RuleContext context, ClusterReading cluster, Ailment differs) {
+      RuleContext context, ClusterReading cluster, HealthProblem differs) {
     Checkup checkup = context.checkup();
     MeasuredNode self = checkup.self();
     List<Member> majority = checkup.versions().majority(self);
@@ -46,7 +46,7 @@ final class DifferingMember {
             .flatMap(m -> checkup.node(m.id()).stream())
             .filter(MeasuredNode::votes)
             .min(
-                Comparator.comparing((MeasuredNode n) -> checkup.sickness(n).isPresent())
+                Comparator.comparing((MeasuredNode n) -> checkup.impairment(n).isPresent())
                     .thenComparingLong(MeasuredNode::id))
             .flatMap(MeasuredNode::member);
     String reading = context.readingIsAfterLastStep() ? "" : "an up-to-date member list";

@@ -7,8 +7,8 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.HealthHistory;
 import sh.crit.e2d.brain.Memory;
-import sh.crit.e2d.brain.Sickness;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
@@ -18,14 +18,14 @@ import sh.crit.e2d.brain.internal.context.Reachability;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
- * The actions on members that are alive but sick (situations 23 to 26, and 30). An action that
+ * The actions on members that are alive but unhealthy (situations 23 to 26, and 30). An action that
  * cannot be taken yet only adds a line to the usual decision, so that it never holds up the other
  * rules.
  */
@@ -45,26 +45,28 @@ public final class Healing {
   private Healing() {}
 
   /**
-   * A step against an ailment.
+   * A step against a health problem.
    *
    * @param obstacle what must happen first; empty if nothing
    */
-  record Treatment(Situation situation, Ailment ailment, Step step, String obstacle) {}
+  record Treatment(Situation situation, HealthProblem healthProblem, Step step, String obstacle) {}
 
-  /** The memory with what is sick now. Time in which this node did not observe does not count. */
+  /**
+   * The memory with what is unhealthy now. Time in which this node did not observe does not count.
+   */
   public static Memory update(RuleContext context) {
-    Sickness before = context.memory().sickness();
+    HealthHistory before = context.memory().healthHistory();
     boolean slept =
         context.nowNanos() - context.memory().memberFailures().lookedNanos()
             > context.spec().presence().toNanos();
     return context
         .memory()
-        .withSickness(
-            new Sickness(
-                slept ? Map.of() : SickLeader.since(context, before.leaderSince()),
+        .withHealthHistory(
+            new HealthHistory(
+                slept ? Map.of() : UnhealthyLeader.since(context, before.leaderSince()),
                 slept ? Map.of() : UnattendedLeader.since(context, before.unattendedSince()),
                 slept ? Map.of() : UselessMember.since(context, before.uselessSince()),
-                SickLeader.probation(context, before.probation())));
+                UnhealthyLeader.probation(context, before.probation())));
   }
 
   public static Decision decide(RuleContext context, Decision usual) {
@@ -74,7 +76,7 @@ public final class Healing {
       StuckLeader.treat(context).ifPresent(treatments::add);
       context.cluster().flatMap(c -> DifferingMember.treat(context, c)).ifPresent(treatments::add);
       if (usual.step().isEmpty()) {
-        SickLeader.treat(context).ifPresent(treatments::add);
+        UnhealthyLeader.treat(context).ifPresent(treatments::add);
         UnattendedLeader.treat(context).ifPresent(treatments::add);
         context.cluster().flatMap(c -> UselessMember.treat(context, c)).ifPresent(treatments::add);
       }
@@ -88,11 +90,11 @@ public final class Healing {
             WaitingState.SICKNESS.of(
                 treatment.obstacle() + "; then this node will " + treatment.step().describe()));
       } else {
-        boolean own = treatment.ailment().member().equals(context.self().name());
+        boolean own = treatment.healthProblem().member().equals(context.self().name());
         return new DecisionBuilder(context, treatment.situation())
             .step(
                 own ? NodeStatus.DEGRADED : usual.status(),
-                treatment.ailment().summary(),
+                treatment.healthProblem().summary(),
                 treatment.step());
       }
     }

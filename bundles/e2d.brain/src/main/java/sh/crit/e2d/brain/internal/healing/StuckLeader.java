@@ -11,8 +11,8 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Vitals;
 
@@ -58,9 +58,10 @@ final class StuckLeader {
             successors(checkup),
             Duration.ofMillis(dispensable ? SUSPENDED_ELECTIONS * Math.max(1000, election) : 0),
             context.self().clientUrl());
-    Ailment ailment = checkup.sickness(self).orElseGet(() -> Checkup.standstill(self));
+    HealthProblem healthProblem =
+        checkup.impairment(self).orElseGet(() -> Checkup.standstill(self));
     return Optional.of(
-        new Healing.Treatment(Situation.SICK_LEADER, ailment, step, obstacle(context)));
+        new Healing.Treatment(Situation.SICK_LEADER, healthProblem, step, obstacle(context)));
   }
 
   /** A silent etcd cannot tell that it has won or lost an election since. */
@@ -72,18 +73,21 @@ final class StuckLeader {
   private static List<Member> successors(Checkup checkup) {
     return checkup.nodes().stream()
         .filter(n -> n.votes() && n.stance() != Stance.LEFT)
-        .filter(
-            n -> checkup.sickness(n).filter(a -> a.cause() == Ailment.Cause.DATA_DIFFERS).isEmpty())
+        .filter(n ->
+            checkup
+                .impairment(n)
+                .filter(a -> a.cause() == HealthProblem.Cause.DATA_DIFFERS)
+                .isEmpty())
         .sorted(
-            Comparator.comparing((MeasuredNode n) -> checkup.sickness(n).isPresent())
+            Comparator.comparing((MeasuredNode n) -> checkup.impairment(n).isPresent())
                 .thenComparingLong(MeasuredNode::id))
         .map(n -> n.member().orElseThrow())
         .toList();
   }
 
   private static String obstacle(RuleContext context) {
-    return SickLeader.hasTried(context, Step.GiveUpLeadership.class::isInstance, RETRY_NANOS)
+    return UnhealthyLeader.hasTried(context, Step.GiveUpLeadership.class::isInstance, RETRY_NANOS)
         ? "a few seconds to pass since the last attempt"
-        : SickLeader.pausedVoter(context.checkup());
+        : UnhealthyLeader.pausedVoter(context.checkup());
   }
 }

@@ -12,8 +12,8 @@ import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.Vitals;
 
@@ -47,12 +47,12 @@ final class UnattendedLeader {
 
   static Optional<Healing.Treatment> treat(RuleContext context) {
     long term = context.data().term();
-    Long since = context.memory().sickness().unattendedSince().get(term);
+    Long since = context.memory().healthHistory().unattendedSince().get(term);
     Checkup checkup = context.checkup();
     int turn = successors(checkup).indexOf(checkup.self());
     if (since == null
         || turn < 0
-        || context.nowNanos() - since < TIMEOUT_NANOS + SickLeader.TURN_NANOS * turn) {
+        || context.nowNanos() - since < TIMEOUT_NANOS + UnhealthyLeader.TURN_NANOS * turn) {
       return Optional.empty();
     }
     return leader(context)
@@ -61,9 +61,9 @@ final class UnattendedLeader {
         .map(leader ->
             new Healing.Treatment(
                 Situation.UNATTENDED_LEADER,
-                new Ailment(
+                new HealthProblem(
                     leader.name(),
-                    Ailment.Cause.PORT_UNREACHABLE,
+                    HealthProblem.Cause.PORT_UNREACHABLE,
                     "e2d on the leader " + leader.name() + " is unreachable",
                     "start e2d there"),
                 new Step.TakeLeadership(leader, term, context.self().clientUrl()),
@@ -73,7 +73,7 @@ final class UnattendedLeader {
   /** The voters that could lead, in the order of their turns. */
   private static List<MeasuredNode> successors(Checkup checkup) {
     return checkup.nodes().stream()
-        .filter(n -> n.votes() && n.stance() == Stance.ACTIVE && checkup.sickness(n).isEmpty())
+        .filter(n -> n.votes() && n.stance() == Stance.ACTIVE && checkup.impairment(n).isEmpty())
         .sorted(Comparator.comparingLong(MeasuredNode::id))
         .toList();
   }
@@ -98,8 +98,8 @@ final class UnattendedLeader {
   }
 
   private static String obstacle(RuleContext context) {
-    return SickLeader.hasJustTriedToLead(context)
+    return UnhealthyLeader.hasJustTriedToLead(context)
         ? "a minute to pass since the last attempt"
-        : SickLeader.pausedVoter(context.checkup());
+        : UnhealthyLeader.pausedVoter(context.checkup());
   }
 }

@@ -30,7 +30,7 @@ public final class UselessMember {
   /** A restart gets its chance first. */
   private static final long HUNG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** For so long after it was sick, a node leaves a free place to a spare. */
+  /** For so long after it was unhealthy, a node leaves a free place to a spare. */
   private static final long YIELD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private UselessMember() {}
@@ -64,7 +64,7 @@ public final class UselessMember {
 
   static Optional<Healing.Treatment> treat(RuleContext context, ClusterReading cluster) {
     Checkup checkup = context.checkup();
-    return context.memory().sickness().uselessSince().keySet().stream()
+    return context.memory().healthHistory().uselessSince().keySet().stream()
         .flatMap(id -> checkup.node(id).stream())
         .filter(node ->
             isUseless(checkup, node)
@@ -75,7 +75,7 @@ public final class UselessMember {
         .map(node ->
             new Healing.Treatment(
                 Situation.USELESS_MEMBER,
-                checkup.sickness(node).orElseThrow(),
+                checkup.impairment(node).orElseThrow(),
                 new Step.RemoveUseless(cluster, node.member().orElseThrow()),
                 Healing.obstacleToRemoval(context, cluster, node)));
   }
@@ -86,12 +86,12 @@ public final class UselessMember {
    */
   private static boolean isOverdue(RuleContext context, MeasuredNode node) {
     long least =
-        switch (context.checkup().sickness(node).orElseThrow().cause()) {
+        switch (context.checkup().impairment(node).orElseThrow().cause()) {
           case HUNG -> HUNG_NANOS;
           case BEHIND -> context.spec().bootstrapTimeout().toNanos();
           default -> 0;
         };
-    return context.nowNanos() - context.memory().sickness().uselessSince().get(node.id())
+    return context.nowNanos() - context.memory().healthHistory().uselessSince().get(node.id())
         > Math.max(least, context.spec().healthTimeout().toNanos());
   }
 
@@ -105,16 +105,17 @@ public final class UselessMember {
             .toList();
     return checkup.nodes().stream()
         .filter(n ->
-            n.member().isEmpty() && n.stance() == Stance.ACTIVE && checkup.sickness(n).isEmpty())
+            n.member().isEmpty() && n.stance() == Stance.ACTIVE && checkup.impairment(n).isEmpty())
         .map(MeasuredNode::name)
         .filter(waiting::contains)
         .findFirst();
   }
 
-  /** The spare that should join instead of this node, if this one was sick just now. */
+  /** The spare that should join instead of this node, if this one was unhealthy just now. */
   public static Optional<String> preferredSpare(RuleContext context) {
-    boolean wasSick =
-        context.memory().sickness().probation().sickNanos() > context.nowNanos() - YIELD_NANOS;
-    return wasSick && context.state().removedBy() != 0 ? spare(context) : Optional.empty();
+    boolean wasUnhealthy =
+        context.memory().healthHistory().probation().unhealthyNanos()
+            > context.nowNanos() - YIELD_NANOS;
+    return wasUnhealthy && context.state().removedBy() != 0 ? spare(context) : Optional.empty();
   }
 }

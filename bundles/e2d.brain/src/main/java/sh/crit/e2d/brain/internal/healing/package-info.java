@@ -1,2 +1,2 @@
-/** The rules for sick members. */
+/** The rules for unhealthy members. */
 package sh.crit.e2d.brain.internal.healing;

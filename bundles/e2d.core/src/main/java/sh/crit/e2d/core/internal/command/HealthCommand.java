@@ -99,18 +99,18 @@ public final class HealthCommand implements Command {
     return "is " + verdict(node.healthy(), node.sickness());
   }
 
-  private static String verdict(boolean passed, String sickness) {
-    if (sickness.isEmpty()) {
+  private static String verdict(boolean passed, String impairment) {
+    if (impairment.isEmpty()) {
       return passed ? "healthy" : "unhealthy";
     }
-    return (passed ? "impaired: " : "unhealthy: ") + sickness;
+    return (passed ? "impaired: " : "unhealthy: ") + impairment;
   }
 
-  private static TextStyle tone(boolean passed, String sickness) {
+  private static TextStyle tone(boolean passed, String impairment) {
     if (!passed) {
       return TextStyle.BAD;
     }
-    return sickness.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
+    return impairment.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
   }
 
   private static TextStyle tone(HealthChecksView.Check check) {

@@ -22,7 +22,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 import sh.crit.e2d.spi.command.TextStyle;
 import sh.crit.e2d.spi.command.TextTable;
 
-/** Lists the members as a table, with their ailments below it. */
+/** Lists the members as a table, with their health problems below it. */
 @Component
 @CommandSpec(
     name = "members",
@@ -52,9 +52,9 @@ public final class MembersCommand implements Command {
     TextBuilder page = new TextBuilder(screen).table(table(members)).gap();
     members.stream()
         .map(MemberView::ailment)
-        .filter(ailment -> !ailment.isEmpty())
+        .filter(healthProblem -> !healthProblem.isEmpty())
         .distinct()
-        .forEach(ailment -> page.line(TextStyle.WARN, ailment));
+        .forEach(healthProblem -> page.line(TextStyle.WARN, healthProblem));
     return page.text();
   }
 

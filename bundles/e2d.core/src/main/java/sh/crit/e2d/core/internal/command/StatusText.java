@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeStatusView;
@@ -149,8 +149,8 @@ public final class StatusText {
         part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");
   }
 
-  /** The most urgent ailment comes before its consequences, but after a lost quorum. */
-  private static void problem(TextBuilder page, NodeStatusView view, Ailment first) {
+  /** The most urgent health problem comes before its consequences, but after a lost quorum. */
+  private static void problem(TextBuilder page, NodeStatusView view, HealthProblem first) {
     boolean quorum = !view.members().isEmpty();
     TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
     boolean unknown = view.has(WaitingState.UNANSWERED.code());

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
@@ -91,7 +91,7 @@ record ClusterView(
   }
 
   /** The members that answer this node, and are cut off from the others that have a quorum. */
-  List<Ailment> leaderless() {
+  List<HealthProblem> leaderless() {
     return current().stream()
         .filter(all -> all.leaderId() != 0)
         .flatMap(all -> all.members().stream())
@@ -99,9 +99,9 @@ record ClusterView(
             answers.values().stream()
                 .anyMatch(status -> status.memberId() == member.id() && status.leaderId() == 0))
         .map(member ->
-            new Ailment(
+            new HealthProblem(
                 member.name(),
-                Ailment.Cause.PEER_PORT_UNREACHABLE,
+                HealthProblem.Cause.PEER_PORT_UNREACHABLE,
                 member.name() + " has no leader, although the others have one",
                 "check the network between the peer ports, and the log of " + member.name()))
         .toList();

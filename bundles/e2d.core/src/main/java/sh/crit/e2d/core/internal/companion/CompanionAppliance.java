@@ -19,8 +19,8 @@ import sh.crit.e2d.core.internal.service.BackupReport;
 import sh.crit.e2d.core.internal.service.HealthReport;
 import sh.crit.e2d.core.internal.service.MemberReport;
 import sh.crit.e2d.core.internal.service.Stragglers;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.Vitals;
@@ -90,7 +90,7 @@ public final class CompanionAppliance implements NodeService {
   private record Round(
       ClusterView view,
       List<MemberView> members,
-      List<Ailment> ailments,
+      List<HealthProblem> healthProblems,
       List<CertificateView> certificates) {}
 
   public CompanionAppliance(Setup setup) {
@@ -112,15 +112,15 @@ public final class CompanionAppliance implements NodeService {
             .map(all -> HiddenMembers.mark(all, view.answers()))
             .orElse(List.of());
     // Every election leaves members without a leader for a moment.
-    List<Ailment> lasting =
+    List<HealthProblem> lasting =
         view.leaderless().stream().filter(round.view().leaderless()::contains).toList();
-    List<Ailment> ailments = members.isEmpty() ? List.of() : stragglers.addTo(lasting);
+    List<HealthProblem> healthProblems = members.isEmpty() ? List.of() : stragglers.addTo(lasting);
     Instant now = setup.clock().instant();
     round =
         new Round(
             view,
-            MemberReport.withAilments(members, ailments),
-            ailments,
+            MemberReport.withHealthProblems(members, healthProblems),
+            healthProblems,
             setup.cert().map(file -> CompanionCertificate.read(file, now)).stream().toList());
   }
 
@@ -162,7 +162,7 @@ public final class CompanionAppliance implements NodeService {
         Notice.messages(warnings),
         Notice.messages(view.alarms()),
         Optional.empty(),
-        last.ailments(),
+        last.healthProblems(),
         restores(),
         Optional.of(
             setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)),
@@ -229,7 +229,7 @@ public final class CompanionAppliance implements NodeService {
     checks.add(HealthReport.disk(status));
     checks.add(HealthReport.alarms(status.alarms()));
     checks.add(HealthReport.loops());
-    checks.add(HealthReport.ailments(status));
+    checks.add(HealthReport.healthProblems(status));
     HealthReport.certificates(status.certificates()).ifPresent(checks::add);
     backups.health().ifPresent(checks::add);
     return new HealthChecksView(
@@ -245,8 +245,8 @@ public final class CompanionAppliance implements NodeService {
   }
 
   @Override
-  public List<Ailment> ailments() {
-    return round.ailments();
+  public List<HealthProblem> healthProblems() {
+    return round.healthProblems();
   }
 
   @Override

@@ -28,7 +28,7 @@ import sh.crit.e2d.core.internal.engine.step.RequestedRestart;
 import sh.crit.e2d.core.internal.engine.step.StepRunner;
 import sh.crit.e2d.core.internal.engine.step.StepSlot;
 import sh.crit.e2d.core.internal.engine.step.Turn;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.node.ExplanationView;
@@ -66,7 +66,7 @@ public final class Engine implements AutoCloseable {
   private long unsavedNanos = Long.MIN_VALUE;
   private boolean stopping;
   private volatile Optional<EngineState> snapshot = Optional.empty();
-  private volatile List<Ailment> ailments = List.of();
+  private volatile List<HealthProblem> healthProblems = List.of();
   private volatile String startProblem = "";
   private volatile boolean adoptionRefused;
   private volatile boolean corruptionReported;
@@ -132,8 +132,8 @@ public final class Engine implements AutoCloseable {
     }
     observer.readProcessState();
     Observation seen = observer.observe(self(), config, state, lastStep);
-    ailments = Brain.ailments(config.spec(), seen, scheduler.nanos());
-    observer.allowFor(ailments);
+    healthProblems = Brain.healthProblems(config.spec(), seen, scheduler.nanos());
+    observer.allowFor(healthProblems);
     corruptionReported = observer.isCorruptionReported();
     if (isIdle() && !stopping) {
       rememberData(seen);
@@ -368,13 +368,14 @@ public final class Engine implements AutoCloseable {
   /**
    * What is wrong with the present nodes, the most urgent first; current also while a step hangs.
    */
-  public List<Ailment> ailments() {
-    return ailments;
+  public List<HealthProblem> healthProblems() {
+    return healthProblems;
   }
 
-  /** Whether a member has an ailment that is more than a warning. */
-  public boolean isSick(Member member) {
-    return ailments.stream().anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
+  /** Whether a member has a health problem that is more than a warning. */
+  public boolean isUnhealthy(Member member) {
+    return healthProblems.stream()
+        .anyMatch(a -> a.cause().impairs() && a.member().equals(member.name()));
   }
 
   /** Why the engine could not start, in one line; empty when it could. */

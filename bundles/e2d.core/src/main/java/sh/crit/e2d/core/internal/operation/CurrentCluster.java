@@ -37,11 +37,11 @@ public final class CurrentCluster {
   private final EtcdCluster client;
   private final ClusterReading reading;
   private final String node;
-  private final Predicate<Member> sick;
+  private final Predicate<Member> unhealthy;
 
   private CurrentCluster(
-      EtcdCluster client, ClusterReading reading, String node, Predicate<Member> sick) {
-    this.sick = sick;
+      EtcdCluster client, ClusterReading reading, String node, Predicate<Member> unhealthy) {
+    this.unhealthy = unhealthy;
     this.client = client;
     this.reading = reading;
     this.node = node;
@@ -69,7 +69,7 @@ public final class CurrentCluster {
           client,
           withOwn(client.read(endpoints, READ), engine),
           engine.snapshot().map(s -> s.seen().self().name()).orElse(""),
-          engine::isSick);
+          engine::isUnhealthy);
     } catch (E2dException e) {
       if (e.code() != ErrorCode.NO_QUORUM && e.code() != ErrorCode.UNREACHABLE) {
         throw e;
@@ -205,7 +205,7 @@ public final class CurrentCluster {
   public List<Member> healthyVotersBut(Member one) {
     return reading.members().stream()
         .filter(m -> !m.learner() && m.id() != one.id() && answers(m))
-        .filter(m -> !sick.test(m) || keepsUp(m))
+        .filter(m -> !unhealthy.test(m) || keepsUp(m))
         .sorted(Comparator.comparingLong(Member::id))
         .toList();
   }

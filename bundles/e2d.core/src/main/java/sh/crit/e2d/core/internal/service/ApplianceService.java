@@ -27,9 +27,9 @@ import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.core.internal.operation.maintenance.SpaceMaintenance;
 import sh.crit.e2d.core.internal.operation.restart.ConfigReconciler;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.node.ClusterManager;
@@ -171,10 +171,10 @@ public final class ApplianceService implements ClusterManager {
   }
 
   private NodeStatusView diagnosed(EngineState snapshot, List<MemberView> listed, boolean cutOff) {
-    List<Ailment> ailments = ailments();
+    List<HealthProblem> healthProblems = healthProblems();
     return status
-        .of(snapshot, described(snapshot, listed, ailments), cutOff, stopping)
-        .withAilments(ailments);
+        .of(snapshot, described(snapshot, listed, healthProblems), cutOff, stopping)
+        .withHealthProblems(healthProblems);
   }
 
   @Override
@@ -183,7 +183,7 @@ public final class ApplianceService implements ClusterManager {
         .snapshot()
         .map(snapshot -> status.local(snapshot, stopping))
         .orElseGet(status::starting)
-        .withAilments(ailments())
+        .withHealthProblems(healthProblems())
         .withRestores(restores())
         .with(standby.get());
   }
@@ -201,8 +201,9 @@ public final class ApplianceService implements ClusterManager {
    * operator's first question can be judged by an earlier one.
    */
   @Override
-  public List<Ailment> ailments() {
-    List<Ailment> judged = engine.ailments().stream().filter(each -> !isHearsay(each)).toList();
+  public List<HealthProblem> healthProblems() {
+    List<HealthProblem> judged =
+        engine.healthProblems().stream().filter(each -> !isHearsay(each)).toList();
     Optional<ClusterReading> reading = engine.snapshot().flatMap(s -> s.seen().cluster().value());
     if (reading.isEmpty()) {
       return judged;
@@ -215,12 +216,12 @@ public final class ApplianceService implements ClusterManager {
    * Wrong data makes this node unready. On plain gossip anybody can claim that, so the node must
    * have seen a difference itself.
    */
-  private boolean isHearsay(Ailment ailment) {
-    return ailment.cause() == Ailment.Cause.DATA_DIFFERS
+  private boolean isHearsay(HealthProblem healthProblem) {
+    return healthProblem.cause() == HealthProblem.Cause.DATA_DIFFERS
         && !parts.gossip().state().secured()
         && engine
             .snapshot()
-            .filter(s -> s.seen().self().name().equals(ailment.member()))
+            .filter(s -> s.seen().self().name().equals(healthProblem.member()))
             .isPresent()
         && vitals().comparison().versions().size() < 2;
   }
@@ -261,13 +262,13 @@ public final class ApplianceService implements ClusterManager {
     AdminStates adminStates = status.adminStates(snapshot.orElseThrow());
     List<MemberView> listed =
         members.of(parts.cluster().read(endpoints, READ_DEADLINE), adminStates::of);
-    return described(snapshot.orElseThrow(), listed, ailments());
+    return described(snapshot.orElseThrow(), listed, healthProblems());
   }
 
   private List<MemberView> described(
-      EngineState snapshot, List<MemberView> listed, List<Ailment> ailments) {
+      EngineState snapshot, List<MemberView> listed, List<HealthProblem> healthProblems) {
     return MemberReport.withZones(
-        MemberReport.withAilments(listed, ailments),
+        MemberReport.withHealthProblems(listed, healthProblems),
         Brain.zones(engine.config().spec(), snapshot.seen(), snapshot.atNanos()));
   }
 

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.core.internal.engine.EngineParts;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
@@ -26,14 +26,14 @@ import sh.crit.e2d.internal.runtime.Loop;
 public final class HealthReport {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
-  /** The ailments with which a member is not merely slow. */
-  private static final Set<Ailment.Cause> DISABLING =
+  /** The health problems with which a member is not merely slow. */
+  private static final Set<HealthProblem.Cause> DISABLING =
       Set.of(
-          Ailment.Cause.DATA_DIFFERS,
-          Ailment.Cause.CRASH_LOOP,
-          Ailment.Cause.DISK_FAILS,
-          Ailment.Cause.DISK_STALLED,
-          Ailment.Cause.HUNG);
+          HealthProblem.Cause.DATA_DIFFERS,
+          HealthProblem.Cause.CRASH_LOOP,
+          HealthProblem.Cause.DISK_FAILS,
+          HealthProblem.Cause.DISK_STALLED,
+          HealthProblem.Cause.HUNG);
 
   private final EngineParts parts;
   private final Supplier<String> clientUrl;
@@ -74,28 +74,32 @@ public final class HealthReport {
     checks.add(disk(status));
     checks.add(alarms(status.alarms()));
     checks.add(loops());
-    checks.add(ailments(status));
+    checks.add(healthProblems(status));
     certificates(status.certificates().stream().filter(each -> !each.isForClient()).toList())
         .ifPresent(checks::add);
     backups.health().ifPresent(checks::add);
-    String sickness =
-        status.ownAilment().filter(own -> own.cause().impairs()).map(Ailment::summary).orElse("");
+    String impairment =
+        status
+            .ownHealthProblem()
+            .filter(own -> own.cause().impairs())
+            .map(HealthProblem::summary)
+            .orElse("");
     return new HealthChecksView(
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
-        sickness,
+        impairment,
         quorum.passed() ? Triage.assess(status) : Triage.assessAfterFailedRead(status));
   }
 
   /**
-   * Names all ailments of the cluster. Supervisors restart a node that fails a check, so slowness,
-   * warnings and the ailments of other members pass.
+   * Names all health problems of the cluster. Supervisors restart a node that fails a check, so
+   * slowness, warnings and the health problems of other members pass.
    */
-  public static HealthChecksView.Check ailments(NodeStatusView status) {
-    List<String> all = status.ailments().stream().map(Ailment::summary).toList();
+  public static HealthChecksView.Check healthProblems(NodeStatusView status) {
+    List<String> all = status.ailments().stream().map(HealthProblem::summary).toList();
     return new HealthChecksView.Check(
         "ailments",
-        status.ownAilment().filter(own -> DISABLING.contains(own.cause())).isEmpty(),
+        status.ownHealthProblem().filter(own -> DISABLING.contains(own.cause())).isEmpty(),
         all.isEmpty() ? "no member reports a health problem" : String.join("; ", all));
   }
 

@@ -12,8 +12,8 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.MemberUrls;
@@ -51,12 +51,13 @@ public final class MemberReport {
     return members;
   }
 
-  /** Gives each member its own ailment, or else one that names nobody. */
-  public static List<MemberView> withAilments(List<MemberView> members, List<Ailment> ailments) {
+  /** Gives each member its own health problem, or else one that names nobody. */
+  public static List<MemberView> withHealthProblems(
+      List<MemberView> members, List<HealthProblem> healthProblems) {
     return members.stream()
         .map(member ->
-            named(member.name(), ailments)
-                .or(() -> named("", ailments))
+            named(member.name(), healthProblems)
+                .or(() -> named("", healthProblems))
                 .map(problem -> problem.appliedTo(member))
                 .orElse(member))
         .toList();
@@ -75,8 +76,8 @@ public final class MemberReport {
         .orElse("");
   }
 
-  private static Optional<Ailment> named(String name, List<Ailment> ailments) {
-    return ailments.stream().filter(each -> each.member().equals(name)).findFirst();
+  private static Optional<HealthProblem> named(String name, List<HealthProblem> healthProblems) {
+    return healthProblems.stream().filter(each -> each.member().equals(name)).findFirst();
   }
 
   /**

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 
 /**
  * Finds members that are far behind by their revisions alone, so also those whose node measures
@@ -28,7 +28,7 @@ public final class Stragglers {
 
   private final String remedy;
   private long clusterId;
-  private List<Ailment> found = List.of();
+  private List<HealthProblem> found = List.of();
 
   /** For members that nodes of e2d run. */
   Stragglers() {
@@ -76,10 +76,10 @@ public final class Stragglers {
             .toList();
   }
 
-  private Ailment behind(String name, long revisions) {
-    return new Ailment(
+  private HealthProblem behind(String name, long revisions) {
+    return new HealthProblem(
         name,
-        Ailment.Cause.BEHIND,
+        HealthProblem.Cause.BEHIND,
         name
             + " is more than "
             + MAX_LAG.toSeconds()
@@ -88,14 +88,16 @@ public final class Stragglers {
         "check the disk and the network of " + name + remedy);
   }
 
-  /** Adds the last findings to other ailments, and keeps the most urgent one of each member. */
-  public synchronized List<Ailment> addTo(List<Ailment> others) {
+  /**
+   * Adds the last findings to other health problems, and keeps the most urgent one of each member.
+   */
+  public synchronized List<HealthProblem> addTo(List<HealthProblem> others) {
     if (found.isEmpty()) {
       return others;
     }
-    List<Ailment> all = new ArrayList<>(others);
+    List<HealthProblem> all = new ArrayList<>(others);
     all.addAll(found);
-    all.sort(Comparator.comparing(Ailment::cause));
+    all.sort(Comparator.comparing(HealthProblem::cause));
     Set<String> named = new HashSet<>();
     return all.stream()
         .filter(each -> each.member().isEmpty() || named.add(each.member()))

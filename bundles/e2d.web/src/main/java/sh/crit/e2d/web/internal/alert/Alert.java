@@ -37,7 +37,7 @@ public record Alert(
   /** The certificates of clients that the cluster remembers. */
   public static final String CERTIFICATE = "certificate";
 
-  /** What a node has done about a sick member. It is an event, which nothing resolves. */
+  /** What a node has done about an unhealthy member. It is an event, which nothing resolves. */
   public static final String HEALING = "healing";
 
   /** Many keys were deleted. It is an event too. */

@@ -43,7 +43,7 @@ public final class Alerter {
   /** For how long a node leaves an alert to another that cannot prove who it is. */
   private static final long UNPROVEN = Duration.ofMinutes(10).toNanos();
 
-  /** For how long a deputy leaves an alert that is due to a sick node. */
+  /** For how long a deputy leaves an alert that is due to an unhealthy node. */
   private static final long DEPUTY = Duration.ofSeconds(30).toNanos();
 
   /** For how long further events with the same cause are not sent. */
@@ -111,8 +111,9 @@ public final class Alerter {
   }
 
   /**
-   * Sets whether this node steps in if the one whose turn it is sends nothing. A sick node keeps
-   * its turn, because nodes that disagree on who is sick could otherwise all wait for each other.
+   * Sets whether this node steps in if the one whose turn it is sends nothing. An unhealthy node
+   * keeps its turn, because nodes that disagree on who is unhealthy could otherwise all wait for
+   * each other.
    */
   public synchronized void deputize(boolean stepsIn) {
     deputy = stepsIn;

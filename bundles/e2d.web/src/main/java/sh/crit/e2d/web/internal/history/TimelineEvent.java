@@ -21,7 +21,7 @@ public record TimelineEvent(
   public static final String LEADER = "leader";
   public static final String DECISION = "decision";
   public static final String ORDER = "order";
-  public static final String AILMENT = "ailment";
+  public static final String HEALTH_PROBLEM = "ailment";
   public static final String HEALING = "healing";
   public static final String DELETION = "deletion";
 

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -240,15 +240,15 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
                             && isSame(member.peerUrl(), peer.info().peerUrl())))
             .toList();
     ClusterState all = of(sample, own, listed, etcds);
-    List<Ailment> ailments =
+    List<HealthProblem> healthProblems =
         all.status.ailments().stream()
             .filter(each ->
                 each.member().isEmpty()
                     || !all.where(node -> node.name().equals(each.member())).isEmpty())
-            .map(each -> AilmentWords.withoutWordsOfPeers(each, all.status.node()))
+            .map(each -> HealthProblemText.withoutWordsOfPeers(each, all.status.node()))
             .toList();
     return new ClusterState(
-        all.status.withAilments(ailments),
+        all.status.withHealthProblems(healthProblems),
         all.nodes.stream().map(node -> node.self() ? node : node.withoutWords()).toList(),
         all.term);
   }
@@ -262,8 +262,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return Optional.of(where(condition)).filter(found -> !found.isEmpty());
   }
 
-  /** Whether the node's member has an ailment that impairs it. */
-  boolean isSick(NodeCard node) {
+  /** Whether the node's member has a health problem that impairs it. */
+  boolean isUnhealthy(NodeCard node) {
     return status.ailments().stream()
         .anyMatch(each -> each.member().equals(node.name()) && each.cause().impairs());
   }

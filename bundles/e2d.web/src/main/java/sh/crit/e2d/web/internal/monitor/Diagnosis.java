@@ -11,7 +11,7 @@ import static sh.crit.e2d.web.internal.monitor.Headline.waiting;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
 
@@ -48,18 +48,19 @@ final class Diagnosis {
    * The same for alerts, among which a late backup and the certificates of clients have their own.
    */
   Headline withoutLateBackup() {
-    return withAilments().announcedAs(cluster.assessment());
+    return withHealthProblems().announcedAs(cluster.assessment());
   }
 
-  private Headline withAilments() {
-    Headline other = withoutAilments();
+  private Headline withHealthProblems() {
+    Headline other = withoutHealthProblems();
     if (status.ailments().isEmpty()) {
       return other;
     }
-    Ailment first = status.ailments().get(0);
-    Headline sick =
-        Headline.of(DEGRADED, AilmentWords.cause(status.ailments()), List.of(), first.summary())
-            .helpedBy(sentence(first.remedy()) + silenceOfTheSick(), "", List.of());
+    HealthProblem first = status.ailments().get(0);
+    Headline unhealthy =
+        Headline.of(
+                DEGRADED, HealthProblemText.cause(status.ailments()), List.of(), first.summary())
+            .helpedBy(sentence(first.remedy()) + silenceOfTheUnhealthy(), "", List.of());
     if (other.level().equals(WAITING)) {
       boolean explains =
           other.cause().equals("no-quorum")
@@ -71,22 +72,24 @@ final class Diagnosis {
               ? waiting("no-quorum", "this node sees no quorum")
                   .helpedBy("", "e2d status", List.of())
               : other;
-      return top.and(sick, other.cause());
+      return top.and(unhealthy, other.cause());
     }
-    // An ailment may last for weeks, and must not hide what else goes wrong meanwhile.
+    // A health problem may last for weeks, and must not hide what else goes wrong meanwhile.
     return other.isFine()
-        ? sick.helpedBy(sick.help(), "e2d status", List.of())
-        : sick.and(other, sick.cause() + "; " + other.cause());
+        ? unhealthy.helpedBy(unhealthy.help(), "e2d status", List.of())
+        : unhealthy.and(other, unhealthy.cause() + "; " + other.cause());
   }
 
   private boolean isLostWithoutCause(NodeCard node) {
-    return node.isVoter() && !node.answers() && !node.isUnchecked() && !cluster.isSick(node);
+    return node.isVoter() && !node.answers() && !node.isUnchecked() && !cluster.isUnhealthy(node);
   }
 
-  /** This is advice and no trouble of its own, because a sick member may answer now and then. */
-  private String silenceOfTheSick() {
+  /**
+   * This is advice and no trouble of its own, because an unhealthy member may answer now and then.
+   */
+  private String silenceOfTheUnhealthy() {
     return cluster
-        .about(node -> node.isVoter() && !node.answers() && cluster.isSick(node))
+        .about(node -> node.isVoter() && !node.answers() && cluster.isUnhealthy(node))
         .filter(any -> cluster.serves())
         .map(nodes -> " Without " + names(nodes) + ", " + margin() + ".")
         .orElse("");
@@ -104,7 +107,7 @@ final class Diagnosis {
     };
   }
 
-  private Headline withoutAilments() {
+  private Headline withoutHealthProblems() {
     if (!cluster.serves()) {
       return new Outage(cluster).headline();
     }

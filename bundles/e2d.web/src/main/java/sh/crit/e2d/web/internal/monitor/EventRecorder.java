@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 import sh.crit.e2d.internal.node.NodeService;
@@ -55,7 +55,7 @@ final class EventRecorder {
     if (cluster.serves()) {
       recordLeader(cluster, now);
     }
-    recordAilments(cluster.status().ailments(), now);
+    recordHealthProblems(cluster.status().ailments(), now);
     return recordActions(appliance, node);
   }
 
@@ -73,15 +73,20 @@ final class EventRecorder {
     }
   }
 
-  private void recordAilments(List<Ailment> ailments, long now) {
-    for (Ailment each : ailments) {
-      if (!ailing.containsAll(AilmentWords.essence(List.of(each)))) {
+  private void recordHealthProblems(List<HealthProblem> healthProblems, long now) {
+    for (HealthProblem each : healthProblems) {
+      if (!ailing.containsAll(HealthProblemText.essence(List.of(each)))) {
         timeline.add(
             new TimelineEvent(
-                now, each.member(), TimelineEvent.AILMENT, each.summary(), each.remedy(), ""));
+                now,
+                each.member(),
+                TimelineEvent.HEALTH_PROBLEM,
+                each.summary(),
+                each.remedy(),
+                ""));
       }
     }
-    ailing = AilmentWords.essence(ailments);
+    ailing = HealthProblemText.essence(healthProblems);
   }
 
   private List<ExplanationView> recordActions(NodeService appliance, String node) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
@@ -237,10 +237,11 @@ public final class Monitor implements AutoCloseable {
     List<Peer> others =
         peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
 
-    List<Ailment> ailments = appliance.ailments();
-    sampled = sampler.poll(appliance, news(appliance, ailments, others), isUnsettled(), loop::wake);
-    // A sample may be a minute old, and the next one may wait for what is sick.
-    Optional<Sample> sample = sampler.last().map(last -> last.with(ailments));
+    List<HealthProblem> healthProblems = appliance.healthProblems();
+    sampled =
+        sampler.poll(appliance, news(appliance, healthProblems, others), isUnsettled(), loop::wake);
+    // A sample may be a minute old, and the next one may wait for what is unhealthy.
+    Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
     if (sample.isEmpty()) {
       return Optional.empty();
     }
@@ -273,11 +274,12 @@ public final class Monitor implements AutoCloseable {
     for (ExplanationView step : healed) {
       Optional<String> reason = Optional.of(step.reason()).filter(any -> proven);
       alerter.announce(
-          AilmentWords.of(HealingCause.of(step).orElseThrow(), cluster.status().node(), reason)
+          HealthProblemText.of(HealingCause.of(step).orElseThrow(), cluster.status().node(), reason)
               .alert(Alert.HEALING, Instant.parse(step.time()), cluster.status()));
     }
     alerter.deputize(
-        proven && cluster.isInCharge(node -> node.report().alerting() && !cluster.isSick(node)));
+        proven
+            && cluster.isInCharge(node -> node.report().alerting() && !cluster.isUnhealthy(node)));
     alerter.sendDue(alerts, cluster.isInCharge(node -> node.report().alerting()), proven);
   }
 
@@ -329,9 +331,10 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** What is known without asking, and differs when the cluster may have changed. */
-  private static Object news(NodeService appliance, List<Ailment> ailments, List<Peer> others) {
+  private static Object news(
+      NodeService appliance, List<HealthProblem> healthProblems, List<Peer> others) {
     List<Object> news = new ArrayList<>(appliance.explain(1));
-    news.add(AilmentWords.essence(ailments));
+    news.add(HealthProblemText.essence(healthProblems));
     for (Peer peer : others) {
       NodeInfo info = peer.info();
       news.add(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
@@ -66,7 +66,7 @@ record Overview(
    * @param restorable null if it is not known
    * @param traffic null if it is not known
    * @param standby null unless the cluster has a standby, is one, or was one
-   * @param sick the names of the members that an ailment impairs
+   * @param sick the names of the members that a health problem impairs
    * @param vitals by the client URLs of the nodes
    * @param zones those that are known, by the client URLs of the nodes
    * @param companion null unless somebody else runs the cluster
@@ -86,7 +86,7 @@ record Overview(
       BackupOutlook.Restorable restorable,
       BackupOutlook.Traffic traffic,
       StandbyView standby,
-      List<Ailment> ailments,
+      List<HealthProblem> ailments,
       List<String> sick,
       Map<String, Vitals> vitals,
       Map<String, String> zones,
@@ -118,7 +118,7 @@ record Overview(
           outlook.traffic().orElse(null),
           status.standby().orElse(null),
           status.ailments(),
-          cluster.where(cluster::isSick).stream().map(NodeCard::name).toList(),
+          cluster.where(cluster::isUnhealthy).stream().map(NodeCard::name).toList(),
           vitals,
           zones(status, heard),
           status.companion().orElse(null));

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
@@ -76,8 +76,8 @@ final class Sampler {
    * @param members without a quorum, those that were listed last
    */
   record Sample(NodeStatusView status, List<MemberView> members) {
-    Sample with(List<Ailment> ailments) {
-      return new Sample(status.withAilments(ailments), members);
+    Sample with(List<HealthProblem> healthProblems) {
+      return new Sample(status.withHealthProblems(healthProblems), members);
     }
   }
 

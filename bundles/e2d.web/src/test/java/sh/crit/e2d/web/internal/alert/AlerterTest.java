@@ -246,7 +246,7 @@ class AlerterTest {
   }
 
   @Test
-  void aDeputySendsOnlyWhatASickSenderHasNotSentInTime() {
+  void aDeputySendsOnlyWhatAnUnhealthySenderHasNotSentInTime() {
     alerter.deputize(true);
     pass(90, "sick", false);
     sent.hear(new SentAlert(1, alert("sick", "by the sick node")));

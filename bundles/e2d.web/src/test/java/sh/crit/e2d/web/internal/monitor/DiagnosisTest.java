@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.crypto.ClientCertificates;
@@ -251,27 +251,28 @@ class DiagnosisTest {
     assertFalse(cluster.state().isInCharge(node -> true));
   }
 
-  private String causeWith(Ailment.Cause cause, String summary) {
-    cluster.ailments = List.of(new Ailment("n3", cause, summary, "mend it"));
+  private String causeWith(HealthProblem.Cause cause, String summary) {
+    cluster.healthProblems = List.of(new HealthProblem("n3", cause, summary, "mend it"));
     return new Diagnosis(cluster.state()).headline().cause();
   }
 
   @Test
-  void anAilmentReplacesItsConsequencesAndKeepsItsCauseWhileTheyChange() {
-    assertEquals("member-sick n3", causeWith(Ailment.Cause.SLOW_DISK, "n3 takes 800 ms"));
+  void aHealthProblemReplacesItsConsequencesAndKeepsItsCauseWhileTheyChange() {
+    assertEquals("member-sick n3", causeWith(HealthProblem.Cause.SLOW_DISK, "n3 takes 800 ms"));
     cluster.etcds.remove(3);
-    assertEquals("member-sick n3", causeWith(Ailment.Cause.DISK_STALLED, "n3 stands still"));
+    assertEquals("member-sick n3", causeWith(HealthProblem.Cause.DISK_STALLED, "n3 stands still"));
     assertHeadline("Degraded: n3 stands still.", "e2d status", "");
     assertEquals(
         "Mend it. Without n3, one more failure stops all writes.",
         new Diagnosis(cluster.state()).headline().help());
-    assertEquals("data-differs n3", causeWith(Ailment.Cause.DATA_DIFFERS, "n3 differs"));
+    assertEquals("data-differs n3", causeWith(HealthProblem.Cause.DATA_DIFFERS, "n3 differs"));
   }
 
   @Test
-  void aLastingAilmentHidesNoOtherTrouble() {
+  void aLastingHealthProblemHidesNoOtherTrouble() {
     cluster.etcd(2, 2, 5, 80);
-    assertEquals("member-warning n3; space", causeWith(Ailment.Cause.CLOCK_SKEW, "n3 is early"));
+    assertEquals(
+        "member-warning n3; space", causeWith(HealthProblem.Cause.CLOCK_SKEW, "n3 is early"));
     assertHeadline("Degraded: n3 is early; the database of n2 is nearly full.", "e2d status", "n2");
   }
 
@@ -279,7 +280,7 @@ class DiagnosisTest {
   void aLostQuorumStaysFirstWithItsCause() {
     cluster.etcds.remove(3);
     cluster.lose(2);
-    assertEquals("no-quorum", causeWith(Ailment.Cause.HUNG, "n3 hangs"));
+    assertEquals("no-quorum", causeWith(HealthProblem.Cause.HUNG, "n3 hangs"));
     assertHeadline(
         "Unavailable: this node sees no quorum, because n2 and n3 are unreachable; n3 hangs.",
         "systemctl start e2d",

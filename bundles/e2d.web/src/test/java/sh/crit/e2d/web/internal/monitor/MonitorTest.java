@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
@@ -105,10 +105,10 @@ class MonitorTest implements GossipStub, QuestionsStub {
 
   @Test
   void onPlainGossipAPeerNeitherSilencesAnAlertNorWordsOne() {
-    sources.ailments =
+    sources.healthProblems =
         List.of(
-            new Ailment("forged", Ailment.Cause.CRASH_LOOP, "forged", "forged"),
-            new Ailment("n3", Ailment.Cause.HUNG, "forged", "forged"));
+            new HealthProblem("forged", HealthProblem.Cause.CRASH_LOOP, "forged", "forged"),
+            new HealthProblem("n3", HealthProblem.Cause.HUNG, "forged", "forged"));
     List<SentAlert> claims =
         List.of(
             claim(Alert.CLUSTER, "member-sick n3; member-lost n2"),

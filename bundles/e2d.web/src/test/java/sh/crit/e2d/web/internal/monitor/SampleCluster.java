@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -31,7 +31,7 @@ final class SampleCluster {
   List<String> alarms = List.of();
   Optional<StandbyView> standby = Optional.empty();
   long revision = 10;
-  List<Ailment> ailments = List.of();
+  List<HealthProblem> healthProblems = List.of();
 
   SampleCluster() {
     for (int id = 1; id <= 3; id++) {
@@ -157,7 +157,7 @@ final class SampleCluster {
                 ? NodeStatusView.BackupHealth.OK
                 : NodeStatusView.BackupHealth.PENDING);
     return ClusterState.of(
-        new Sampler.Sample(status.with(standby), listed).with(ailments),
+        new Sampler.Sample(status.with(standby), listed).with(healthProblems),
         own,
         List.copyOf(peers.values()),
         url -> Optional.ofNullable(etcds.get(url.charAt("http://127.0.0.".length()) - '0')));

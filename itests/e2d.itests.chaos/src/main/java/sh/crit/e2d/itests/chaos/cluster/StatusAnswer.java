@@ -11,10 +11,11 @@ import java.util.stream.Stream;
  *
  * @param answered whether the node has answered at all
  * @param state what the node says of itself, such as "running"; empty without an answer
- * @param ailments each as "MEMBER/CAUSE: SUMMARY"; the member is empty if none is blamed
+ * @param healthProblems each as "MEMBER/CAUSE: SUMMARY"; the member is empty if none is blamed
  * @param records whether it is a companion that records
  */
-public record StatusAnswer(boolean answered, String state, List<String> ailments, boolean records) {
+public record StatusAnswer(
+    boolean answered, String state, List<String> healthProblems, boolean records) {
   /** Asks a node, and waits at most so long for its answer. */
   public static StatusAnswer of(ChaosNode node, Duration patience) {
     return node.status(patience)
@@ -27,11 +28,13 @@ public record StatusAnswer(boolean answered, String state, List<String> ailments
     return new StatusAnswer(
         true,
         status.get("state").getAsString(),
-        status.getAsJsonArray("ailments").asList().stream().map(StatusAnswer::ailment).toList(),
+        status.getAsJsonArray("ailments").asList().stream()
+            .map(StatusAnswer::healthProblem)
+            .toList(),
         status.get("companion") instanceof JsonObject part && part.get("records").getAsBoolean());
   }
 
-  private static String ailment(JsonElement listed) {
+  private static String healthProblem(JsonElement listed) {
     return "%s/%s: %s"
         .formatted(
             Stream.of("member", "cause", "summary")
@@ -39,8 +42,12 @@ public record StatusAnswer(boolean answered, String state, List<String> ailments
                 .toArray());
   }
 
-  /** Returns the ailments without those that need no fault, as all machines share the cores. */
+  /**
+   * Returns the health problems without those that need no fault, as all machines share the cores.
+   */
   public List<String> significant() {
-    return ailments.stream().filter(ailment -> !ailment.contains("/lacks_processor: ")).toList();
+    return healthProblems.stream()
+        .filter(healthProblem -> !healthProblem.contains("/lacks_processor: "))
+        .toList();
   }
 }

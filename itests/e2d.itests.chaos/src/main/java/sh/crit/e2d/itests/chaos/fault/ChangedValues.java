@@ -62,7 +62,7 @@ public final class ChangedValues {
     allowHealing(scene, victim);
   }
 
-  /** e2d would not hand the leadership to a member that it knows to be sick. */
+  /** e2d would not hand the leadership to a member that it knows to be unhealthy. */
   static boolean takesLead(Scene scene, ChaosNode victim) {
     try {
       long id = victim.endpoint().status(DEADLINE).getHeader().getMemberId();

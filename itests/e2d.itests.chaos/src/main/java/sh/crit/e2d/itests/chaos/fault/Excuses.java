@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What the faults of one round explain. Everything else counts against e2d. */
 public final class Excuses {
   /** The situation in which another member takes the leadership. */
-  public static final int SICK_LEADER = 23;
+  public static final int UNHEALTHY_LEADER = 23;
 
   /** The situation in which a node restarts its etcd. */
   public static final int HUNG_ETCD = 24;

@@ -16,7 +16,9 @@ public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> t
     BRIEF,
     /** It is over when its command returns, and so can only be the second. */
     ORDER,
-    /** It lasts until its verdict. It can be the second if the cluster bears two sick members. */
+    /**
+     * It lasts until its verdict. It can be the second if the cluster bears two unhealthy members.
+     */
     SICKNESS,
     /** It can only be the first. */
     FIRST,

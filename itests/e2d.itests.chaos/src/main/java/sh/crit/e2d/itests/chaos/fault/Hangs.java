@@ -67,7 +67,7 @@ final class Hangs {
     boolean leads = scene.random().nextBoolean();
     boolean leaksFirst = scene.random().nextBoolean();
     ChaosNode victim = scene.members().size() == 1 ? scene.leader() : scene.follower();
-    SickMachines.limitFiles(scene, victim);
+    UnhealthyMachines.limitFiles(scene, victim);
     // etcd starts before its node, which can ask it later only if it has connected by then.
     Ordered.insist(victim, "members");
     Waits.pass(scene.stage().bound(UNTIL_CONNECTED_SECONDS));
@@ -82,12 +82,12 @@ final class Hangs {
             victim,
             () -> {
               if (leaksFirst) {
-                SickMachines.leakConnections(scene, victim);
+                UnhealthyMachines.leakConnections(scene, victim);
                 Waits.pass(UNTIL_LIMIT_IS_KNOWN);
               }
             });
     if (!leaksFirst) {
-      SickMachines.leakConnections(scene, victim);
+      UnhealthyMachines.leakConnections(scene, victim);
     }
     scene.begun();
     relieved(scene);

@@ -67,7 +67,7 @@ final class HardWork {
   /** Somebody defragments a member by hand, on a disk that writes slowly. It may stop leading. */
   static void slowDefragmentation(Scene scene) {
     ChaosNode victim = scene.victim();
-    scene.excuses().justify(victim.name(), Excuses.SICK_LEADER);
+    scene.excuses().justify(victim.name(), Excuses.UNHEALTHY_LEADER);
     scene.silence(victim);
     DefragmentRequest request = DefragmentRequest.getDefaultInstance();
     throttled(
@@ -82,9 +82,9 @@ final class HardWork {
 
   private static void throttled(Scene scene, ChaosNode victim, String what, Runnable work) {
     long bytes = 1_000_000L * scene.stage().setUp().number(Factor.DATABASE);
-    SickDisks.throttle(scene, victim, what, bytes / SILENCE.toSeconds());
+    UnhealthyDisks.throttle(scene, victim, what, bytes / SILENCE.toSeconds());
     // The work may go through the database several times, and that would prove nothing more.
-    scene.atEnd(new Repeater(SILENCE, MAX, () -> SickDisks.limit(victim, what, 0))::close);
+    scene.atEnd(new Repeater(SILENCE, MAX, () -> UnhealthyDisks.limit(victim, what, 0))::close);
     scene.begun();
     long start = System.nanoTime();
     work.run();

@@ -46,7 +46,7 @@ final class ProcessFaults {
   }
 
   static void fullDisk(Scene scene) {
-    SickDisks.fill(scene, scene.victim());
+    UnhealthyDisks.fill(scene, scene.victim());
     scene.last();
   }
 

@@ -152,7 +152,7 @@ public final class Scene {
       // Nobody relieves a plain etcd.
       excuses.explainOutage();
     }
-    excuses.justify(member.name(), Excuses.SICK_LEADER);
+    excuses.justify(member.name(), Excuses.UNHEALTHY_LEADER);
     if (stage.setUp().has(Factor.SPARES)) {
       excuses.justify(member.name(), Excuses.USELESS_MEMBER);
     }
@@ -239,8 +239,8 @@ public final class Scene {
   }
 
   /**
-   * Demands that another node names a victim's sickness, unless a spare has replaced the victim.
-   * Companions only have to go on recording.
+   * Demands that another node names a victim's health problem, unless a spare has replaced the
+   * victim. Companions only have to go on recording.
    *
    * @param cause matches the start of "CAUSE: SUMMARY"
    */
@@ -258,18 +258,22 @@ public final class Scene {
         () -> says(asked, expected) || cluster().isRemoved(victim));
   }
 
-  /** Whether the status has such an ailment. Then it must not blame a member without a fault. */
+  /**
+   * Whether the status has such a health problem. Then it must not blame a member without a fault.
+   */
   boolean says(ChaosNode asked, Pattern expected) {
     StatusAnswer answer = StatusAnswer.of(asked, stage.bound(10));
-    Optional<String> found = answer.ailments().stream().filter(expected.asPredicate()).findAny();
+    Optional<String> found =
+        answer.healthProblems().stream().filter(expected.asPredicate()).findAny();
     if (found.isEmpty()) {
       Waits.pass(BETWEEN_QUESTIONS);
       return false;
     }
     say(found.get());
-    for (String ailment : answer.significant()) {
-      if (alone && others().stream().anyMatch(other -> ailment.startsWith(other.name() + "/"))) {
-        violate(asked.name() + " blames a member without a fault: " + ailment);
+    for (String healthProblem : answer.significant()) {
+      if (alone
+          && others().stream().anyMatch(other -> healthProblem.startsWith(other.name() + "/"))) {
+        violate(asked.name() + " blames a member without a fault: " + healthProblem);
       }
     }
     return true;

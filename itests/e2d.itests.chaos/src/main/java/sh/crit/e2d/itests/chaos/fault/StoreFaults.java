@@ -38,7 +38,7 @@ final class StoreFaults {
     Disk disk = victim.disk().synchronousTwin();
     scene.atEnd(disk::remove);
     use(scene, victim, disk.store());
-    scene.excuses().justify(victim.name(), Excuses.SICK_LEADER);
+    scene.excuses().justify(victim.name(), Excuses.UNHEALTHY_LEADER);
     scene.silence(victim);
     scene.atEnd(() -> limit(victim, disk, 0));
     limit(victim, disk, SLOW_BYTES_A_SECOND);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.MinioServer;
 import sh.crit.e2d.itests.chaos.fault.Fault;
-import sh.crit.e2d.itests.chaos.fault.SickMachines;
+import sh.crit.e2d.itests.chaos.fault.UnhealthyMachines;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
 import sh.crit.e2d.itests.harness.Commands;
@@ -45,7 +45,7 @@ public record Abilities(
     if (Commands.attempt(List.of("sh", "-c", "nft list tables")).exit() != 0) {
       lacking.put(Fault.Trait.NFT, "nft");
     }
-    if (SickMachines.clockLibrary().isEmpty()) {
+    if (UnhealthyMachines.clockLibrary().isEmpty()) {
       lacking.put(Fault.Trait.LIBFAKETIME, "libfaketime");
     }
     Map<String, Path> etcds = new TreeMap<>();

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.fault.Excuses;
 
-/** Finds the steps against sick members in the nodes' logs, and judges them by the faults. */
+/** Finds the steps against unhealthy members in the nodes' logs, and judges them by the faults. */
 final class HealingAudit {
   private static final Pattern DECISION =
       Pattern.compile(
@@ -66,7 +66,7 @@ final class HealingAudit {
         recognised = true;
         int situation = Integer.parseInt(decision.group(3));
         String step = decision.group(4);
-        boolean heals = situation >= Excuses.SICK_LEADER && situation <= Excuses.DATA_DIFFERS;
+        boolean heals = situation >= Excuses.UNHEALTHY_LEADER && situation <= Excuses.DATA_DIFFERS;
         if (heals && !step.equals("none")) {
           actions.add(new Action(decision.group(2), situation, decision.group(1), step));
         }

@@ -99,7 +99,7 @@ final class Trial implements AutoCloseable {
   private void excuseBusyCores(Excuses excuses) {
     if (stage.slack() > 1) {
       // On cores that are not quiet, any leader may really be kept from its work for seconds.
-      cluster.nodes().forEach(node -> excuses.justify(node.name(), Excuses.SICK_LEADER));
+      cluster.nodes().forEach(node -> excuses.justify(node.name(), Excuses.UNHEALTHY_LEADER));
     }
   }
 

@@ -30,7 +30,7 @@ class JsonTest {
         golden("status.json"),
         Json.of(
                 SampleViews.running()
-                    .withAilments(List.of(SampleViews.SLOW))
+                    .withHealthProblems(List.of(SampleViews.SLOW))
                     .withRestores(
                         List.of(
                             new RestoreView(

@@ -20,7 +20,7 @@ import sh.crit.e2d.core.internal.command.MembersCommand;
 import sh.crit.e2d.core.internal.command.PlanCommand;
 import sh.crit.e2d.core.internal.command.StatusText;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
@@ -321,11 +321,12 @@ class TextTest {
   }
 
   @Test
-  void theMostUrgentAilmentIsOnTopAndOnlyALostQuorumPrecedesIt() {
-    List<Ailment> ailments =
+  void theMostUrgentHealthProblemIsOnTopAndOnlyALostQuorumPrecedesIt() {
+    List<HealthProblem> healthProblems =
         List.of(
             SampleViews.SLOW,
-            new Ailment("beta", Ailment.Cause.CLOCK_SKEW, "the clock of beta is ahead", "set it"));
+            new HealthProblem(
+                "beta", HealthProblem.Cause.CLOCK_SKEW, "the clock of beta is ahead", "set it"));
     assertEquals(
         List.of(
             "problem        the disk of alpha is slow",
@@ -334,16 +335,17 @@ class TextTest {
             "state          running: voting member of a cluster with quorum",
             "other problems",
             "  - the clock of beta is ahead; set it"),
-        status(SampleViews.running().withAilments(ailments), TextLayout.PLAIN)
+        status(SampleViews.running().withHealthProblems(healthProblems), TextLayout.PLAIN)
             .lines()
             .limit(6)
             .toList());
-    String lost = status(SampleViews.waiting().withAilments(ailments), TextLayout.PLAIN);
+    String lost =
+        status(SampleViews.waiting().withHealthProblems(healthProblems), TextLayout.PLAIN);
     assertTrue(lost.startsWith("problem        this node sees no quorum; the disk of alpha"), lost);
   }
 
   @Test
-  void aSickMemberKeepsItsFiguresAndIsNotCalledHealthy() {
+  void anUnhealthyMemberKeepsItsFiguresAndIsNotCalledHealthy() {
     String members =
         MembersCommand.text(
             List.of(SampleViews.SLOW.appliedTo(SampleViews.LEADER)), TextLayout.PLAIN);

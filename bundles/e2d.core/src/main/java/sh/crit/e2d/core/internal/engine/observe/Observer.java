@@ -18,11 +18,11 @@ import sh.crit.e2d.core.internal.engine.discovery.SeedingDiscovery;
 import sh.crit.e2d.core.internal.engine.owner.OwnerPoller;
 import sh.crit.e2d.core.internal.engine.step.DataRefusals;
 import sh.crit.e2d.core.internal.engine.step.Restorer;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -162,9 +162,9 @@ public final class Observer {
   }
 
   /** Gives the cluster more time to answer while a member is known to be slow. */
-  public void allowFor(List<Ailment> ailments) {
+  public void allowFor(List<HealthProblem> healthProblems) {
     cluster.bePatient(
-        ailments.stream()
+        healthProblems.stream()
             .anyMatch(a -> a.cause() == Cause.SLOW_DISK || a.cause() == Cause.LACKS_PROCESSOR));
   }
 

@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 
-/** Carries out the steps against a sick leader and a hung etcd. */
+/** Carries out the steps against an unhealthy leader and a hung etcd. */
 final class HealingSteps {
   private static final Logger LOG = LoggerFactory.getLogger(HealingSteps.class);
   private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ final class HealingSteps {
     table.on(Step.AbortEtcd.class, (step, run) -> abort(step));
   }
 
-  /** Only the sick leader is asked, so a late successor cannot depose an earlier one. */
+  /** Only the unhealthy leader is asked, so a late successor cannot depose an earlier one. */
   private void takeLeadership(Step.TakeLeadership take) throws E2dException {
     EtcdCluster.MemberStatus own = parts.cluster().status(take.clientUrl(), STATUS_DEADLINE);
     if (own.term() != take.term() || own.leaderId() != take.from().id()) {

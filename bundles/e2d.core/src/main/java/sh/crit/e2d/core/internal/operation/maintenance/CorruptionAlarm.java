@@ -15,7 +15,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.KeysHash;
 
@@ -71,7 +71,8 @@ public final class CorruptionAlarm {
   /** A member that is known to differ is replaced first. */
   private boolean isInCharge() {
     return control.config().spec().heals()
-        && engine.ailments().stream().noneMatch(a -> a.cause() == Ailment.Cause.DATA_DIFFERS)
+        && engine.healthProblems().stream()
+            .noneMatch(a -> a.cause() == HealthProblem.Cause.DATA_DIFFERS)
         && control
             .lastSeen()
             .filter(seen -> seen.state().stance() == Stance.ACTIVE)

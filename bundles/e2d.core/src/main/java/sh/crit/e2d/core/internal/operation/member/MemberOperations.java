@@ -161,7 +161,7 @@ public final class MemberOperations {
 
   private Member anyBut(CurrentCluster cluster, Member leader) throws E2dException {
     return cluster.healthyVotersBut(leader).stream()
-        .min(Comparator.comparing(control::isSick))
+        .min(Comparator.comparing(control::isUnhealthy))
         .orElseThrow(() -> refused("", "there is no other healthy voter"));
   }
 

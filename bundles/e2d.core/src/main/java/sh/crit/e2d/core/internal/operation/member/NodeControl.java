@@ -73,9 +73,9 @@ public final class NodeControl {
     return engine.config();
   }
 
-  /** Whether a member is sick, so that it should lead only if no other can. */
-  public boolean isSick(Member member) {
-    return engine.isSick(member);
+  /** Whether a member is unhealthy, so that it should lead only if no other can. */
+  public boolean isUnhealthy(Member member) {
+    return engine.isUnhealthy(member);
   }
 
   public EtcdCluster client() {

@@ -219,7 +219,7 @@ public final class PodUpdates {
     Optional<Member> successor =
         now.staying().stream()
             .filter(member -> !member.name().equals(pod))
-            .min(Comparator.comparing(control::isSick).thenComparing(Member::name));
+            .min(Comparator.comparing(control::isUnhealthy).thenComparing(Member::name));
     if (now.leads(pod) && successor.isPresent()) {
       ClusterReading cluster = now.cluster().orElseThrow();
       List<String> leader = cluster.member(cluster.leaderId()).orElseThrow().clientUrls();

@@ -161,8 +161,8 @@ public final class RollingChange {
   }
 
   /**
-   * A member that is sick or about to be defragmented would have to hand over again, so it comes
-   * last.
+   * A member that is unhealthy or about to be defragmented would have to hand over again, so it
+   * comes last.
    */
   public List<Member> successors(List<Member> voters) throws E2dException {
     Set<Member> fragmented = new HashSet<>();
@@ -173,7 +173,7 @@ public final class RollingChange {
       }
     }
     return voters.stream()
-        .sorted(Comparator.comparing(control::isSick).thenComparing(fragmented::contains))
+        .sorted(Comparator.comparing(control::isUnhealthy).thenComparing(fragmented::contains))
         .toList();
   }
 

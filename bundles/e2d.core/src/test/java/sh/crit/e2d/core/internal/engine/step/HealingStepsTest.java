@@ -19,7 +19,7 @@ import sh.crit.e2d.core.internal.engine.owner.RestartPermits;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 
-/** Each step against a sick member asks the etcds themselves before it acts. */
+/** Each step against an unhealthy member asks the etcds themselves before it acts. */
 class HealingStepsTest {
   private static final String OWN = voter(1).clientUrls().get(0);
   private final OperationBench bench = new OperationBench();

@@ -105,7 +105,7 @@ class RollingChangeTest {
   }
 
   @Test
-  void aSickVoterCountsOnlyWhileItServesReadsAndGetsNoLeadership() throws Exception {
+  void anUnhealthyVoterCountsOnlyWhileItServesReadsAndGetsNoLeadership() throws Exception {
     runs(Set.of(1L, 2L, 3L), voter(1), voter(2), voter(3));
     bench.sightings.clear();
     bench.heardVitals =

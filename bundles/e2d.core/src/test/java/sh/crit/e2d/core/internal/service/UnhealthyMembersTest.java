@@ -20,19 +20,19 @@ import sh.crit.e2d.api.service.MemberView.Status;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OperationBench;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 
 /** What n1 says about three members whose nodes it does not hear. */
-class SickMembersTest {
+class UnhealthyMembersTest {
   private final OperationBench bench = new OperationBench();
   private final ApplianceService service;
 
-  SickMembersTest() {
+  UnhealthyMembersTest() {
     bench.onDisk = Observations.intact(false);
     bench.running = true;
     bench.etcds.reading = Optional.of(cluster(voter(1), voter(2), voter(3)));
@@ -46,12 +46,12 @@ class SickMembersTest {
     return service.nodeStatus().members().get(2).status();
   }
 
-  private static Ailment ailment(String member, Cause cause) {
-    return new Ailment(member, cause, "its summary", "its remedy");
+  private static HealthProblem healthProblem(String member, Cause cause) {
+    return new HealthProblem(member, cause, "its summary", "its remedy");
   }
 
   @Test
-  void aMemberThatStaysBehindIsSickAndStillCountsForTheQuorum() throws E2dException {
+  void aMemberThatStaysBehindIsUnhealthyAndStillCountsForTheQuorum() throws E2dException {
     assertEquals(Status.HEALTHY, thirdAfter(0, 1599, 4));
     assertEquals(Status.HEALTHY, thirdAfter(9, 1599, 4));
     assertEquals(Status.SICK, thirdAfter(1, 1599, 4));
@@ -61,12 +61,12 @@ class SickMembersTest {
     assertFalse(service.nodeStatus().warnings().toString().contains("not answering"));
     assertEquals("", service.healthChecks().sickness());
     assertEquals(Status.HEALTHY, thirdAfter(1, 1599, 1599));
-    assertEquals(List.of(), service.ailments());
+    assertEquals(List.of(), service.healthProblems());
   }
 
   @Test
   void theFirstQuestionIsJudgedByWhatTheMonitorHasSeen() {
-    assertEquals(List.of(), service.ailments());
+    assertEquals(List.of(), service.healthProblems());
     assertEquals(Status.SICK, thirdAfter(10, 40, 4));
   }
 
@@ -84,15 +84,16 @@ class SickMembersTest {
   }
 
   @Test
-  void onlyAnImpairingAilmentMakesSickAndASickMemberMayBeSilent() throws E2dException {
+  void onlyAnImpairingHealthProblemMakesUnhealthyAndAnUnhealthyMemberMayBeSilent()
+      throws E2dException {
     bench.etcds.answering = Set.of(1L, 2L);
     List<MemberView> members =
-        MemberReport.withAilments(
+        MemberReport.withHealthProblems(
             service.members(),
             List.of(
-                ailment("n3", Cause.HUNG),
-                ailment("n2", Cause.SLOW_DISK),
-                ailment("n1", Cause.CLOCK_SKEW)));
+                healthProblem("n3", Cause.HUNG),
+                healthProblem("n2", Cause.SLOW_DISK),
+                healthProblem("n1", Cause.CLOCK_SKEW)));
     assertEquals(
         List.of(Status.HEALTHY, Status.SICK, Status.SICK),
         members.stream().map(MemberView::status).toList());
@@ -103,8 +104,8 @@ class SickMembersTest {
   private List<Cause> failing(String member) {
     return Stream.of(Cause.values())
         .filter(cause ->
-            !HealthReport.ailments(
-                    service.localStatus().withAilments(List.of(ailment(member, cause))))
+            !HealthReport.healthProblems(
+                    service.localStatus().withHealthProblems(List.of(healthProblem(member, cause))))
                 .passed())
         .toList();
   }
@@ -161,8 +162,8 @@ class SickMembersTest {
     bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
     assertEquals(
         Optional.of(Cause.DATA_DIFFERS),
-        bench.service().localStatus().ownAilment().map(Ailment::cause));
+        bench.service().localStatus().ownHealthProblem().map(HealthProblem::cause));
     bench.securedGossip = false;
-    assertEquals(Optional.empty(), bench.service().localStatus().ownAilment());
+    assertEquals(Optional.empty(), bench.service().localStatus().ownHealthProblem());
   }
 }

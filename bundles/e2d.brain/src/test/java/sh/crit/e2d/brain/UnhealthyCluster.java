@@ -9,12 +9,12 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.cluster.Ailment;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Three members and a possible spare, n1 to n4, as n1 sees them second by second. */
-final class SickCluster {
+final class UnhealthyCluster {
   static final long ID = 77;
   static final Vitals.Disk FAST = new Vitals.Disk(2, 0, "");
   static final Vitals.Progress SERVING = new Vitals.Progress(9, 0, 0, true, true, 0, 0, 0);
@@ -134,8 +134,8 @@ final class SickCluster {
     return "";
   }
 
-  List<String> ailments() {
-    return Brain.ailments(spec, seen(), now).stream().map(Ailment::summary).toList();
+  List<String> healthProblems() {
+    return Brain.healthProblems(spec, seen(), now).stream().map(HealthProblem::summary).toList();
   }
 
   private Observation seen() {

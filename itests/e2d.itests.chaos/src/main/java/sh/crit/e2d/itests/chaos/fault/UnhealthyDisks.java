@@ -8,11 +8,11 @@ import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Waits;
 
 /** Disks that are slow, stand still, or take no writes. */
-final class SickDisks {
+final class UnhealthyDisks {
   private static final int SLOW_IOPS = 10;
   private static final Duration LONG_ENOUGH_TO_ACT = Duration.ofSeconds(15);
 
-  private SickDisks() {}
+  private UnhealthyDisks() {}
 
   /**
    * Limits {@code write_iops}, {@code write_bps} or {@code read_bps} until the end of the fault.
@@ -27,7 +27,7 @@ final class SickDisks {
     node.limits().set("blkio.throttle." + what + "_device", node.disk().device() + " " + limit);
   }
 
-  /** A member that has led while it was sick relieves nobody, until its appliance restarts. */
+  /** A member that has led while it was unhealthy relieves nobody, until its appliance restarts. */
   static void slowLeader(Scene scene) {
     ChaosNode victim = scene.leader();
     for (ChaosNode successor : scene.others().stream().limit(1).toList()) {

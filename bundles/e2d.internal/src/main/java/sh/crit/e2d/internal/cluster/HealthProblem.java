@@ -5,12 +5,12 @@ import sh.crit.e2d.api.service.MemberView;
 /**
  * What is wrong with a member that is alive.
  *
- * @param member its name; empty if all members have the ailment alike, or none can be blamed
+ * @param member its name; empty if all members have the health problem alike, or none can be blamed
  * @param summary one sentence with the member, the cause and the figures, without a capital letter
  *     at its start and without a full stop
  * @param remedy what the operator can do, in the same form
  */
-public record Ailment(String member, Cause cause, String summary, String remedy) {
+public record HealthProblem(String member, Cause cause, String summary, String remedy) {
 
   /** The causes. An earlier one is more urgent than a later one, or explains it. */
   public enum Cause {

@@ -5,61 +5,63 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.HealingCause;
 
-/** Words for ailments and healings that depend neither on figures nor on what peers say. */
-final class AilmentWords {
+/** Words for health problems and healings that depend neither on figures nor on what peers say. */
+final class HealthProblemText {
   /** Their sentences compare nothing with other nodes. */
-  private static final Set<Ailment.Cause> LOCAL =
+  private static final Set<HealthProblem.Cause> LOCAL =
       Set.of(
-          Ailment.Cause.CRASH_LOOP,
-          Ailment.Cause.DISK_FAILS,
-          Ailment.Cause.DISK_STALLED,
-          Ailment.Cause.HUNG,
-          Ailment.Cause.LACKS_FILES,
-          Ailment.Cause.LACKS_MEMORY);
+          HealthProblem.Cause.CRASH_LOOP,
+          HealthProblem.Cause.DISK_FAILS,
+          HealthProblem.Cause.DISK_STALLED,
+          HealthProblem.Cause.HUNG,
+          HealthProblem.Cause.LACKS_FILES,
+          HealthProblem.Cause.LACKS_MEMORY);
 
-  private AilmentWords() {}
+  private HealthProblemText() {}
 
   /** Who has what. It stays the same while only figures change. */
-  static List<String> essence(List<Ailment> ailments) {
-    return ailments.stream().map(each -> each.member() + " " + each.cause()).toList();
+  static List<String> essence(List<HealthProblem> healthProblems) {
+    return healthProblems.stream().map(each -> each.member() + " " + each.cause()).toList();
   }
 
   /**
    * The cause of an alert. It is coarser still, because one bad disk is slow, stalls and leaves its
    * member behind in turns.
    */
-  static String cause(List<Ailment> ailments) {
-    return ailments.stream()
+  static String cause(List<HealthProblem> healthProblems) {
+    return healthProblems.stream()
         .map(each -> (kind(each.cause()) + " " + each.member()).strip())
         .distinct()
         .sorted()
         .collect(Collectors.joining("; "));
   }
 
-  private static String kind(Ailment.Cause cause) {
-    if (cause == Ailment.Cause.DATA_DIFFERS) {
+  private static String kind(HealthProblem.Cause cause) {
+    if (cause == HealthProblem.Cause.DATA_DIFFERS) {
       return "data-differs";
     }
     return cause.impairs() ? "member-sick" : "member-warning";
   }
 
-  /** The same ailment without any text that may have come from another node than this one. */
-  static Ailment withoutWordsOfPeers(Ailment ailment, String self) {
-    if (ailment.member().equals(self) && LOCAL.contains(ailment.cause())) {
-      return ailment;
+  /**
+   * The same health problem without any text that may have come from another node than this one.
+   */
+  static HealthProblem withoutWordsOfPeers(HealthProblem healthProblem, String self) {
+    if (healthProblem.member().equals(self) && LOCAL.contains(healthProblem.cause())) {
+      return healthProblem;
     }
-    String who = ailment.member().isEmpty() ? "the cluster" : ailment.member();
-    return new Ailment(
-        ailment.member(),
-        ailment.cause(),
-        who + " " + predicate(ailment.cause()),
+    String who = healthProblem.member().isEmpty() ? "the cluster" : healthProblem.member();
+    return new HealthProblem(
+        healthProblem.member(),
+        healthProblem.cause(),
+        who + " " + predicate(healthProblem.cause()),
         "e2d status shows the details and the fix");
   }
 
-  private static String predicate(Ailment.Cause cause) {
+  private static String predicate(HealthProblem.Cause cause) {
     return switch (cause) {
       case DATA_DIFFERS -> "has inconsistent data";
       case CRASH_LOOP -> "has an etcd that keeps crashing";

@@ -14,13 +14,13 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Waits;
 
 /** Machines that lack memory, processor time, files or the right time, and etcds that crash. */
-public final class SickMachines {
+public final class UnhealthyMachines {
   private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(2);
   private static final long HEADROOM_BYTES = 200_000_000;
   private static final long BALLAST_BYTES = 1L << 30;
   private static final int OPEN_FILES = 1024;
 
-  private SickMachines() {}
+  private UnhealthyMachines() {}
 
   /** Returns the library that shifts the clock of a process, if it is installed. */
   public static Optional<String> clockLibrary() {

@@ -7,15 +7,15 @@ import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
 import sh.crit.e2d.testkit.sim.etcd.MemberData;
 
-/** The faults that leave a member alive but sick. Half of them hit the leader. */
-final class SickFaults {
+/** The faults that leave a member alive but unhealthy. Half of them hit the leader. */
+final class UnhealthyFaults {
   private static final long SECOND = 1_000_000_000L;
 
   private final Simulation sim;
   private final World world;
   private boolean over;
 
-  SickFaults(Simulation sim) {
+  UnhealthyFaults(Simulation sim) {
     this.sim = sim;
     this.world = sim.world();
   }

@@ -8,26 +8,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.brain.Sickness;
+import sh.crit.e2d.brain.HealthHistory;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.brain.internal.context.Checkup;
 import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.internal.cluster.Ailment;
-import sh.crit.e2d.internal.cluster.Ailment.Cause;
+import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 
 /**
- * Takes the leadership from a sick leader (situation 23). The successor's node decides, because the
- * leader's may be too sick for that. It needs no reading of the cluster, which a slow leader may
- * not deliver in time. Raft itself keeps a hand-over safe.
+ * Takes the leadership from an unhealthy leader (situation 23). The successor's node decides,
+ * because the leader's may be too unhealthy for that. It needs no reading of the cluster, which a
+ * slow leader may not deliver in time. Raft itself keeps a hand-over safe.
  *
  * <p>Writes that are under way during a hand-over may time out, so there are as few as possible.
  * There is none when the other voters are not a quorum by themselves, and the leadership does not
  * move back when the former leader recovers. The probation grows from 2 minutes to eight and a half
  * hours, and a quiet day or a restart of e2d resets it.
  */
-final class SickLeader {
+final class UnhealthyLeader {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** Every node must have probed a link again before one of its ends is blamed. */
@@ -43,19 +43,19 @@ final class SickLeader {
   private static final long FORGIVEN_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int MAX_TERMS = 5;
 
-  private SickLeader() {}
+  private UnhealthyLeader() {}
 
   /** The voters that would lead much better than the leader, in the order of their turns. */
   private static List<MeasuredNode> successors(RuleContext context) {
     Checkup checkup = context.checkup();
     Optional<MeasuredNode> leader = checkup.node(context.etcd().leaderId());
-    Optional<Ailment> ailment = leader.flatMap(checkup::sickness);
-    if (ailment.isEmpty() || !context.etcd().running()) {
+    Optional<HealthProblem> healthProblem = leader.flatMap(checkup::impairment);
+    if (healthProblem.isEmpty() || !context.etcd().running()) {
       return List.of();
     }
     return checkup.nodes().stream()
-        .filter(n -> n.votes() && n.stance() != Stance.LEFT && checkup.sickness(n).isEmpty())
-        .filter(n -> checkup.slowness().isMuchBetter(n, leader.get(), ailment.get().cause()))
+        .filter(n -> n.votes() && n.stance() != Stance.LEFT && checkup.impairment(n).isEmpty())
+        .filter(n -> checkup.slowness().isMuchBetter(n, leader.get(), healthProblem.get().cause()))
         .sorted(Comparator.comparingLong(MeasuredNode::id))
         .toList();
   }
@@ -69,17 +69,17 @@ final class SickLeader {
 
   /**
    * A member may be slow only under the load of a leader, and look well once it has handed over. So
-   * each term that it led while sick makes its probation four times as long.
+   * each term that it led while unhealthy makes its probation four times as long.
    */
-  static Sickness.Probation probation(RuleContext context, Sickness.Probation before) {
+  static HealthHistory.Probation probation(RuleContext context, HealthHistory.Probation before) {
     MeasuredNode self = context.checkup().self();
     long now = context.nowNanos();
-    if (context.checkup().sickness(self).isEmpty()) {
-      return before.untilNanos() < now - FORGIVEN_NANOS ? Sickness.Probation.NONE : before;
+    if (context.checkup().impairment(self).isEmpty()) {
+      return before.untilNanos() < now - FORGIVEN_NANOS ? HealthHistory.Probation.NONE : before;
     }
     boolean leads = context.etcd().leaderId() == self.id();
     if (!leads || successors(context).isEmpty()) {
-      return new Sickness.Probation(
+      return new HealthHistory.Probation(
           now,
           Math.max(
               before.untilNanos(),
@@ -89,33 +89,36 @@ final class SickLeader {
     }
     long term = context.data().term();
     int terms = Math.min(MAX_TERMS, before.terms() + (term == before.lastTerm() ? 0 : 1));
-    return new Sickness.Probation(now, now + (PROBATION_NANOS << (2 * terms - 1)), terms, term);
+    return new HealthHistory.Probation(
+        now, now + (PROBATION_NANOS << (2 * terms - 1)), terms, term);
   }
 
   /**
-   * Grows with the time of sickness, so that a bad moment does not keep a sick leader in office.
+   * Grows with the time of health problem, so that a bad moment does not keep an unhealthy leader
+   * in office.
    */
-  private static long followersProbation(RuleContext context, Sickness.Probation before) {
+  private static long followersProbation(RuleContext context, HealthHistory.Probation before) {
     long now = context.nowNanos();
-    boolean continues = before.sickNanos() >= now - context.spec().presence().toNanos();
+    boolean continues = before.unhealthyNanos() >= now - context.spec().presence().toNanos();
     return continues
         ? Math.min(
             PROBATION_NANOS,
-            (before.untilNanos() - before.sickNanos()) + (now - before.sickNanos()))
+            (before.untilNanos() - before.unhealthyNanos()) + (now - before.unhealthyNanos()))
         : 0;
   }
 
   static Optional<Healing.Treatment> treat(RuleContext context) {
     Checkup checkup = context.checkup();
     long term = context.data().term();
-    Long since = context.memory().sickness().leaderSince().get(term);
+    Long since = context.memory().healthHistory().leaderSince().get(term);
     if (since == null || context.data().memberId() != checkup.self().id()) {
       return Optional.empty();
     }
     MeasuredNode leader = checkup.node(context.etcd().leaderId()).orElseThrow();
-    Ailment ailment = checkup.sickness(leader).orElseThrow();
+    HealthProblem healthProblem = checkup.impairment(leader).orElseThrow();
     boolean links =
-        ailment.cause() == Cause.SLOW_LINKS || ailment.cause() == Cause.PEER_PORT_UNREACHABLE;
+        healthProblem.cause() == Cause.SLOW_LINKS
+            || healthProblem.cause() == Cause.PEER_PORT_UNREACHABLE;
     long due =
         since
             + (links ? LINK_TIMEOUT_NANOS : TIMEOUT_NANOS)
@@ -124,7 +127,7 @@ final class SickLeader {
         new Step.TakeLeadership(leader.member().orElseThrow(), term, context.self().clientUrl());
     return Optional.of(
         new Healing.Treatment(
-            Situation.SICK_LEADER, ailment, step, obstacle(context, leader, due)));
+            Situation.SICK_LEADER, healthProblem, step, obstacle(context, leader, due)));
   }
 
   /** The obstacle if another voter is paused, because its operator may rely on who leads. */
@@ -159,11 +162,12 @@ final class SickLeader {
       return pausedVoter(checkup);
     }
     // A leader that has only lost a link is as good a follower as any, and may be needed as one.
-    boolean follows = checkup.sickness(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
+    boolean follows =
+        checkup.impairment(leader).orElseThrow().cause() == Cause.PEER_PORT_UNREACHABLE;
     if (!checkup.reachesQuorum(checkup.self(), n -> follows || !n.is(leader))) {
       return "a quorum of healthy voters besides " + leader.name();
     }
-    if (now < context.memory().sickness().probation().untilNanos()) {
+    if (now < context.memory().healthHistory().probation().untilNanos()) {
       return "this member to stay healthy for longer";
     }
     if (hasJustTriedToLead(context)) {

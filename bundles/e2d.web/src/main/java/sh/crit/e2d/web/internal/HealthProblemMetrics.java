@@ -5,24 +5,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import sh.crit.e2d.internal.cluster.Ailment;
+import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 
-/** The ailments of the cluster, and this node's vitals and healings, as metrics. */
-final class SicknessMetrics {
+/** The health problems of the cluster, and this node's vitals and healings, as metrics. */
+final class HealthProblemMetrics {
   private static final double MILLIS = 1000;
   private static final double PERCENT = 100;
 
   private final MetricsText metrics;
 
-  SicknessMetrics(MetricsText metrics) {
+  HealthProblemMetrics(MetricsText metrics) {
     this.metrics = metrics;
   }
 
-  void add(List<Ailment> ailments, Vitals vitals, List<ExplanationView> decisions) {
-    ailments(ailments);
+  void add(List<HealthProblem> healthProblems, Vitals vitals, List<ExplanationView> decisions) {
+    healthProblems(healthProblems);
     healings(decisions);
     disk(vitals.disk());
     resources(vitals.processor(), vitals.ram());
@@ -42,8 +42,8 @@ final class SicknessMetrics {
   }
 
   /** The sentence is no label, because each change of its figures would begin another series. */
-  private void ailments(List<Ailment> ailments) {
-    ailments.stream()
+  private void healthProblems(List<HealthProblem> healthProblems) {
+    healthProblems.stream()
         .map(each -> Map.entry(each.member(), each.cause()))
         .distinct()
         .forEach(each ->
