@@ -43,7 +43,7 @@ public final class Placements {
 
   Stream<NodeInfo> present() {
     return seen.peers().sightings().stream()
-        .filter(s -> s.heardNanos() >= presentSince)
+        .filter(s -> s.lastSeenNanos() >= presentSince)
         .map(PeerSighting::info);
   }
 
@@ -58,7 +58,7 @@ public final class Placements {
     told.stream().filter(p -> p.machine().isEmpty() && p.gone()).forEach(p -> known.put(key(p), p));
     seen.state().placements().forEach(p -> known.put(key(p), p));
     seen.peers().sightings().stream()
-        .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
+        .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos))
         .forEach(s ->
             machineOf(s)
                 .ifPresent(id ->
@@ -91,10 +91,10 @@ public final class Placements {
             .toList();
   }
 
-  /** The silent nodes that may have data, unless the operator has given them up. */
+  /** The unreachable nodes that may have data, unless the operator has given them up. */
   public List<NodeInfo> missed() {
     return seen.peers().sightings().stream()
-        .filter(s -> s.heardNanos() < presentSince)
+        .filter(s -> s.lastSeenNanos() < presentSince)
         .map(PeerSighting::info)
         .filter(p -> p.etcdRunning() || !p.data().isAbsent())
         .filter(p -> !seen.state().placements().contains(new Placement(p.instance(), 0, "", true)))
@@ -151,14 +151,14 @@ public final class Placements {
     return node.machine().map(MachineInfo::id).filter(id -> !id.isEmpty());
   }
 
-  /** A node may not know its machine. The address of a silent node may be reused. */
+  /** A node may not know its machine. The address of an unreachable node may be reused. */
   private Optional<String> machineOf(PeerSighting sighting) {
     return announced(sighting.info())
         .or(() ->
             seen.peers()
                 .platform()
                 .at(sighting.info().gossip())
-                .filter(any -> sighting.heardNanos() >= presentSince)
+                .filter(any -> sighting.lastSeenNanos() >= presentSince)
                 .map(CloudMachine::id));
   }
 

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.PodSet.Pod;
  * @param stopping whether that node is shutting down, and so will not join again
  * @param unchanged for how long each pod has been seen as it is now
  * @param cluster empty without a quorum
- * @param nodes the nodes that are heard, including this one, by their names
+ * @param nodes the nodes that are reachable, including this one, by their names
  * @param answering the names of the members whose etcd answers, with or without a quorum
  * @param serving those of them that answer a read through the quorum, so that they have caught up
  * @param paused the nodes that were paused when they were last heard

@@ -199,8 +199,8 @@ public sealed interface Step {
   }
 
   /**
-   * Remove a silent member whose machine is gone. No backup comes first, because the platform may
-   * take the next machine soon.
+   * Remove an unreachable member whose machine is gone. No backup comes first, because the platform
+   * may take the next machine soon.
    */
   record RemoveGone(ClusterReading basis, Member member) implements MembershipChange {
     public RemoveMember removal() {

@@ -15,8 +15,9 @@ class DeadlockTest {
 
   private final UnhealthyCluster cluster = new UnhealthyCluster();
 
-  private static Vitals.Progress stuck(long silentSeconds, long idleSeconds) {
-    return new Vitals.Progress(9, silentSeconds * 1000, idleSeconds * 1000, true, true, -1, -1, 0);
+  private static Vitals.Progress stuck(long unreachableSeconds, long idleSeconds) {
+    return new Vitals.Progress(
+        9, unreachableSeconds * 1000, idleSeconds * 1000, true, true, -1, -1, 0);
   }
 
   private Step.GiveUpLeadership givingUp() {

@@ -69,7 +69,7 @@ final class DepartureTurn {
 
   private static Optional<String> awaited(RuleContext context, Member me, Member other) {
     String member = "member " + MemberCleanup.label(other);
-    if (FailureDetector.isSilent(context, other, 2 * context.spec().presence().toNanos())) {
+    if (FailureDetector.isUnreachable(context, other, 2 * context.spec().presence().toNanos())) {
       return Optional.of(member + " to come back or to be removed");
     }
     MachineInfo.Tenure tenure =
@@ -109,17 +109,17 @@ final class DepartureTurn {
     if (context.hasHeld(Turnover.Condition.NOTICE, context.spec().healthTimeout())) {
       return false;
     }
-    // A platform that lists nobody does not show that the silent nodes go too.
+    // A platform that lists nobody does not show that the unreachable nodes go too.
     boolean unaccounted =
         context.platform().existing().isEmpty()
-            && context.silent().stream().anyMatch(p -> !Tenures.of(p).ends());
+            && context.unreachable().stream().anyMatch(p -> !Tenures.of(p).ends());
     return unaccounted
         || context.platform().machines().value().isEmpty()
-        || context.goneMachines().unheard().stream()
+        || context.goneMachines().unseen().stream()
             .filter(m ->
                 m.state() == CloudMachine.State.STARTING || m.state() == CloudMachine.State.RUNNING)
             .anyMatch(m ->
-                context.silent().stream()
+                context.unreachable().stream()
                     .noneMatch(p -> p.gossip().host().equals(m.host()) && Tenures.of(p).ends()));
   }
 

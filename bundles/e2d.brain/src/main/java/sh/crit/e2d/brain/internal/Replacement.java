@@ -100,15 +100,16 @@ final class Replacement {
         || !context.readingIsAfterLastStep()) {
       return Optional.empty();
     }
-    List<Member> silent =
+    List<Member> unreachable =
         cluster.members().stream()
-            .filter(m -> FailureDetector.isSilent(context, m, context.spec().presence().toNanos()))
+            .filter(
+                m -> FailureDetector.isUnreachable(context, m, context.spec().presence().toNanos()))
             .toList();
-    if (cluster.voters() - silent.stream().filter(m -> !m.learner()).count()
+    if (cluster.voters() - unreachable.stream().filter(m -> !m.learner()).count()
         < ClusterSpec.quorum(cluster.voters())) {
       return Optional.empty();
     }
-    return silent.stream()
+    return unreachable.stream()
         .flatMap(m ->
             whyGone(context, cluster, m)
                 .map(why ->
@@ -137,7 +138,7 @@ final class Replacement {
     boolean replaced =
         spares.stream().anyMatch(spare -> wasNamed || isNamed(context, spare))
             && (member.learner() || cluster.voters() > ClusterSpec.quorum(context.size()))
-            && isLongSilent(context, member)
+            && isLongUnreachable(context, member)
             && isUnnamed(context, cluster, member);
     return replaced
         ? Optional.of(
@@ -145,13 +146,13 @@ final class Replacement {
         : Optional.empty();
   }
 
-  private static boolean isLongSilent(RuleContext context, Member member) {
+  private static boolean isLongUnreachable(RuleContext context, Member member) {
     long now = context.nowNanos();
     return now - context.memory().memberFailures().absentSince().getOrDefault(member.id(), now)
             >= ABSENT_NANOS
         && now - context.memory().startedNanos() > UNNAMED_NANOS
-        && FailureDetector.isSilent(context, member, UNNAMED_NANOS)
-        && sightings(context, member).allMatch(s -> now - s.heardNanos() > UNNAMED_NANOS);
+        && FailureDetector.isUnreachable(context, member, UNNAMED_NANOS)
+        && sightings(context, member).allMatch(s -> now - s.lastSeenNanos() > UNNAMED_NANOS);
   }
 
   /**

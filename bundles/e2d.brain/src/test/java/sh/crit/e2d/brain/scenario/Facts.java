@@ -195,7 +195,7 @@ final class Facts {
       case "rewind" -> rewind = Optional.of(Terms.rewind(words));
       case "discovery" -> discovery(words);
       case "signs" -> signs(words);
-      case "heard" -> sightings.add(Peers.heard(words, size, token));
+      case "heard" -> sightings.add(Peers.reachable(words, size, token));
       case "cluster" -> cluster(words);
       case "answered" -> answered(words);
       case "backup" -> backup(words);

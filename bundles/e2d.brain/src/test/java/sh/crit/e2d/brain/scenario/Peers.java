@@ -55,7 +55,7 @@ final class Peers {
     this.token = token;
   }
 
-  static PeerSighting heard(Words words, int size, String token) {
+  static PeerSighting reachable(Words words, int size, String token) {
     Peers peer = new Peers(Terms.node(words), size, token);
     while (words.more()) {
       peer.take(words);

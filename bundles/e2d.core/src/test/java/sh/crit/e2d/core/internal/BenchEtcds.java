@@ -118,13 +118,13 @@ public class BenchEtcds implements EtcdClusterStub {
   @Override
   public ClusterReading read(List<String> endpoints, Duration deadline) throws E2dException {
     endpoints.stream().findFirst().ifPresent(askedFirst::add);
-    boolean silent = endpoints.size() == 1 && blocked.contains(id(endpoints.get(0)));
+    boolean unresponsive = endpoints.size() == 1 && blocked.contains(id(endpoints.get(0)));
     boolean lost =
         !lostBy.isEmpty()
             && endpoints.size() == lostBy.size()
             && endpoints.stream().allMatch(url -> lostBy.contains(id(url)));
     return reading
-        .filter(any -> !silent && !lost)
+        .filter(any -> !unresponsive && !lost)
         .orElseThrow(() ->
             new E2dException(
                 ErrorCode.NO_QUORUM, "etcd.read", "", endpoints.get(0) + " has no leader"));

@@ -96,9 +96,9 @@ public final class OperationBench {
   public String scheme = "http:";
 
   /** The vitals of the peers that are heard from now on. */
-  public Vitals heardVitals = Vitals.NONE;
+  public Vitals seenVitals = Vitals.NONE;
 
-  public Optional<OwnerInfo> heardOwner =
+  public Optional<OwnerInfo> seenOwner =
       Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
 
   public final BenchBackups backups = new BenchBackups();
@@ -128,7 +128,7 @@ public final class OperationBench {
         new Disk(),
         etcds,
         lock,
-        new Heard(),
+        new Seen(),
         discovery,
         new Memory(),
         backups,
@@ -149,28 +149,28 @@ public final class OperationBench {
   }
 
   /** A peer that was last heard this long ago. */
-  public void heard(String name, int node, Duration ago, boolean runs, DataDescriptor data) {
-    heard(name, node, ago, runs, data, Optional.of(Stance.ACTIVE));
+  public void reachable(String name, int node, Duration ago, boolean runs, DataDescriptor data) {
+    reachable(name, node, ago, runs, data, Optional.of(Stance.ACTIVE));
   }
 
   /** The same, with the peer's administrative state. */
-  public void heard(
+  public void reachable(
       String name,
       int node,
       Duration ago,
       boolean runs,
       DataDescriptor data,
       Optional<Stance> stance) {
-    heard(name, node, ago, runs, data, stance, Optional.empty());
+    reachable(name, node, ago, runs, data, stance, Optional.empty());
   }
 
   /** A peer with an operation to restore a backup. */
-  public void heard(
+  public void reachable(
       String name, int node, Duration ago, boolean runs, DataDescriptor data, Rewind rewind) {
-    heard(name, node, ago, runs, data, Optional.of(Stance.ACTIVE), Optional.of(rewind));
+    reachable(name, node, ago, runs, data, Optional.of(Stance.ACTIVE), Optional.of(rewind));
   }
 
-  private void heard(
+  private void reachable(
       String name,
       int node,
       Duration ago,
@@ -199,9 +199,9 @@ public final class OperationBench {
                 rewind,
                 0,
                 Optional.empty(),
-                Optional.of(heardVitals),
+                Optional.of(seenVitals),
                 Optional.empty(),
-                heardOwner),
+                seenOwner),
             scheduler.nanos() - ago.toNanos()));
   }
 
@@ -438,7 +438,7 @@ public final class OperationBench {
     }
   }
 
-  private final class Heard implements Gossip {
+  private final class Seen implements Gossip {
     @Override
     public void publish(NodeInfo self) {
       published.add(self);
@@ -446,7 +446,7 @@ public final class OperationBench {
 
     @Override
     public void seeds(List<HostPort> addresses) {
-      // The test sets which peers are heard.
+      // The test sets which peers are reachable.
     }
 
     @Override

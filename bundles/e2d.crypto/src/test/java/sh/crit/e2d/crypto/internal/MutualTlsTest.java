@@ -164,7 +164,7 @@ class MutualTlsTest {
       socket.setNeedClientAuth(true);
       socket.setEnabledProtocols(new String[] {protocol});
       socket.setSoTimeout(PATIENCE_MILLIS);
-      Future<String> heard =
+      Future<String> reachable =
           server.submit(() -> {
             try (SSLSocket accepted = (SSLSocket) socket.accept()) {
               accepted.setSoTimeout(PATIENCE_MILLIS);
@@ -184,10 +184,10 @@ class MutualTlsTest {
       } catch (IOException e) {
         // Neither side may have received data, whichever noticed the problem first.
         assertThrows(
-            ExecutionException.class, () -> heard.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+            ExecutionException.class, () -> reachable.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
         throw e;
       }
-      assertEquals("hello", heard.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
+      assertEquals("hello", reachable.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS));
       return used;
     }
   }

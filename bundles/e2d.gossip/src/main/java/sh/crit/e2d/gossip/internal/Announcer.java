@@ -169,7 +169,7 @@ final class Announcer {
     long now = clock.getAsLong();
     Set<InetSocketAddress> active = new HashSet<>();
     sightings.list().stream()
-        .filter(sighting -> now - sighting.heardNanos() < UnjoinedPeers.PERIOD.toNanos())
+        .filter(sighting -> now - sighting.lastSeenNanos() < UnjoinedPeers.PERIOD.toNanos())
         .forEach(sighting -> membership.address(sighting.info().gossip()).ifPresent(active::add));
     return active;
   }

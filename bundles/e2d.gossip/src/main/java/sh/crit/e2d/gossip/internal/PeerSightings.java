@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  * been silent.
  */
 final class PeerSightings {
-  /** How long the entry of a silent peer is kept. */
+  /** How long the entry of an unreachable peer is kept. */
   static final Duration KEPT = Duration.ofHours(1);
 
   /** How many entries are kept: many times the size of the largest cluster. */
@@ -84,7 +84,9 @@ final class PeerSightings {
   synchronized boolean expire() {
     long now = clock.getAsLong();
     retired.values().removeIf(since -> now - since > RETIRED.toNanos());
-    return entries.values().removeIf(entry -> now - entry.sighting().heardNanos() > KEPT.toNanos());
+    return entries
+        .values()
+        .removeIf(entry -> now - entry.sighting().lastSeenNanos() > KEPT.toNanos());
   }
 
   synchronized List<PeerSighting> list() {
@@ -114,7 +116,7 @@ final class PeerSightings {
     if (entries.size() >= LIMIT) {
       long now = clock.getAsLong();
       entries.entrySet().stream()
-          .max(Comparator.comparingLong(e -> now - e.getValue().sighting().heardNanos()))
+          .max(Comparator.comparingLong(e -> now - e.getValue().sighting().lastSeenNanos()))
           .ifPresent(oldest -> entries.remove(oldest.getKey()));
     }
   }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.because;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -75,9 +75,9 @@ public abstract class GossipContractTest {
   void eachNodeSeesAllOthersAndNotItself() throws Exception {
     List<Running> all = launchAll(threeAddresses());
 
-    await().atMost(PATIENCE).until(() -> heard(all.get(0).gossip()), List.of("b", "c")::equals);
-    await().atMost(PATIENCE).until(() -> heard(all.get(1).gossip()), List.of("a", "c")::equals);
-    await().atMost(PATIENCE).until(() -> heard(all.get(2).gossip()), List.of("a", "b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(all.get(0).gossip()), List.of("b", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(all.get(1).gossip()), List.of("a", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(all.get(2).gossip()), List.of("a", "b")::equals);
     for (Running one : all) {
       assertTrue(one.gossip().state().joined());
       assertEquals("", one.gossip().state().problem());
@@ -96,8 +96,8 @@ public abstract class GossipContractTest {
     await().atMost(PATIENCE).until(() -> second.state().joined());
     first.seeds(List.of(addresses.get(1)));
 
-    await().atMost(PATIENCE).until(() -> heard(first), List.of("b")::equals);
-    assertEquals(List.of(), heard(second), "a node that has published nothing is not seen");
+    await().atMost(PATIENCE).until(() -> reachable(first), List.of("b")::equals);
+    assertEquals(List.of(), reachable(second), "a node that has published nothing is not seen");
   }
 
   @Test
@@ -115,7 +115,7 @@ public abstract class GossipContractTest {
     PeerSighting before = second.sightings().get(0);
     await()
         .atMost(PATIENCE)
-        .until(() -> second.sightings().get(0).heardNanos() > before.heardNanos());
+        .until(() -> second.sightings().get(0).lastSeenNanos() > before.lastSeenNanos());
     assertEquals(1, calls.get(), "nothing but the time has changed");
 
     NodeInfo changed = because(before.info(), "waits for b");
@@ -132,10 +132,10 @@ public abstract class GossipContractTest {
   }
 
   @Test
-  void theLastMessageOfASilentPeerIsKept() throws Exception {
+  void theLastMessageOfAnUnreachablePeerIsKept() throws Exception {
     List<Running> all = launchAll(threeAddresses());
     Gossip observer = all.get(0).gossip();
-    await().atMost(PATIENCE).until(() -> heard(observer), List.of("b", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(observer), List.of("b", "c")::equals);
 
     stop(all.get(1));
     // Its last messages may still be on their way.
@@ -147,10 +147,10 @@ public abstract class GossipContractTest {
   }
 
   private static void awaitMessagesOfC(Gossip observer, Duration time) {
-    long since = sightingOf(observer, "c").heardNanos();
+    long since = sightingOf(observer, "c").lastSeenNanos();
     await()
         .atMost(PATIENCE)
-        .until(() -> sightingOf(observer, "c").heardNanos() - since > time.toNanos());
+        .until(() -> sightingOf(observer, "c").lastSeenNanos() - since > time.toNanos());
   }
 
   @Test
@@ -158,7 +158,7 @@ public abstract class GossipContractTest {
     List<HostPort> addresses = threeAddresses();
     List<Running> all = launchAll(addresses);
     Gossip observer = all.get(0).gossip();
-    await().atMost(PATIENCE).until(() -> heard(observer), List.of("b", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(observer), List.of("b", "c")::equals);
 
     stop(all.get(1));
     NodeInfo restarted = node("b", addresses.get(1));
@@ -167,7 +167,7 @@ public abstract class GossipContractTest {
     again.gossip().seeds(addresses);
 
     await().atMost(PATIENCE).until(() -> sightingOf(observer, "b").info().equals(restarted));
-    assertEquals(List.of("b", "c"), heard(observer));
+    assertEquals(List.of("b", "c"), reachable(observer));
   }
 
   @Test
@@ -176,7 +176,7 @@ public abstract class GossipContractTest {
     List<Running> all = launchAll(addresses);
     all.get(2).gossip().publish(node("b", addresses.get(2)));
 
-    await().atMost(PATIENCE).until(() -> heard(all.get(0).gossip()), List.of("b", "b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(all.get(0).gossip()), List.of("b", "b")::equals);
   }
 
   protected static PeerSighting sightingOf(Gossip gossip, String name) {

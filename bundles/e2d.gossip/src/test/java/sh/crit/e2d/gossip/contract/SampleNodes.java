@@ -74,7 +74,7 @@ public final class SampleNodes {
   }
 
   /** The names of the peers heard by this gossip. */
-  public static List<String> heard(Gossip gossip) {
+  public static List<String> reachable(Gossip gossip) {
     return gossip.sightings().stream().map(s -> s.info().name()).sorted().toList();
   }
 }

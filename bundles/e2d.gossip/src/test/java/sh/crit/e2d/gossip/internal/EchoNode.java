@@ -38,10 +38,10 @@ final class EchoNode {
 
   /** Peers' messages arrive on several threads, and an older echo must not replace a newer one. */
   private static synchronized void echo(GossipNode gossip, NodeInfo self) {
-    gossip.publish(because(self, heard(gossip)));
+    gossip.publish(because(self, reachable(gossip)));
   }
 
-  private static String heard(GossipNode gossip) {
+  private static String reachable(GossipNode gossip) {
     return gossip.sightings().stream()
         .map(sighting -> sighting.info().reason())
         .collect(Collectors.toCollection(TreeSet::new))

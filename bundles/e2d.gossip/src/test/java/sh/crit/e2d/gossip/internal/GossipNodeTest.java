@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -118,24 +118,24 @@ class GossipNodeTest {
     HostPort first = free("127.0.0.1");
     HostPort second = free("127.0.0.2");
     HostPort third = free("127.0.0.3");
-    GossipNode a = launchSilent(first);
+    GossipNode a = launchUnreachable(first);
     a.publish(node("a", first));
     a.seeds(List.of());
-    GossipNode b = launchSilent(second);
+    GossipNode b = launchUnreachable(second);
     b.publish(node("b", second));
     b.seeds(List.of(first));
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
 
-    GossipNode c = launchSilent(third);
+    GossipNode c = launchUnreachable(third);
     c.publish(node("c", third));
     c.seeds(List.of(first));
 
-    await().atMost(PATIENCE).until(() -> heard(c), List.of("a", "b")::equals);
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b", "c")::equals);
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(c), List.of("a", "b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a", "c")::equals);
   }
 
-  private GossipNode launchSilent(HostPort address) {
+  private GossipNode launchUnreachable(HostPort address) {
     GossipNode node =
         new GossipNode(
             new GossipSettings(address, address, Optional.empty(), false),
@@ -172,8 +172,8 @@ class GossipNodeTest {
     b.publish(node("b", second));
     a.seeds(List.of(second));
 
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a")::equals);
   }
 
   @Test
@@ -187,7 +187,7 @@ class GossipNodeTest {
     a.publish(node("a", first));
     b.publish(node("b", second));
     a.seeds(List.of(second));
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a")::equals);
 
     a.close();
     b.close();

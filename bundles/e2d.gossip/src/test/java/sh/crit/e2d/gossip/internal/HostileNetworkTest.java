@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.because;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -109,8 +109,8 @@ class HostileNetworkTest {
     GossipNode b = launch("b", second, secured);
     b.seeds(List.of(first));
 
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a")::equals);
     for (Socket stranger : strangers) {
       assertEnded(stranger);
     }
@@ -132,11 +132,11 @@ class HostileNetworkTest {
       a.seeds(seeds);
       b.seeds(List.of());
 
-      await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+      await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
       // Messages keep coming, although the other seeds never answer.
       for (int i = 0; i < 4; i++) {
-        long last = a.sightings().get(0).heardNanos();
-        await().atMost(PATIENCE).until(() -> a.sightings().get(0).heardNanos() > last);
+        long last = a.sightings().get(0).lastSeenNanos();
+        await().atMost(PATIENCE).until(() -> a.sightings().get(0).lastSeenNanos() > last);
       }
     }
   }
@@ -148,8 +148,8 @@ class HostileNetworkTest {
     GossipNode a = launch("a", first, false);
     GossipNode b = launch("b", second, false);
     a.seeds(List.of(second));
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a")::equals);
 
     ByteBuffer frame = ByteBuffer.allocate(64);
     frame.put(PLAIN_COOKIE).putShort(Version.version).putShort((short) 7);
@@ -157,9 +157,9 @@ class HostileNetworkTest {
     frame.putInt(Integer.MAX_VALUE);
 
     assertEnded(strangerTo(first, frame.array()));
-    long start = a.sightings().get(0).heardNanos();
-    await().atMost(PATIENCE).until(() -> a.sightings().get(0).heardNanos() > start);
-    assertEquals(List.of("a"), heard(b));
+    long start = a.sightings().get(0).lastSeenNanos();
+    await().atMost(PATIENCE).until(() -> a.sightings().get(0).lastSeenNanos() > start);
+    assertEquals(List.of("a"), reachable(b));
   }
 
   /** Reading an object can run code, so a stranger's object must not even be read. */
@@ -187,7 +187,7 @@ class HostileNetworkTest {
       stranger.send(new ObjectMessage(null, new Witness()));
       stranger.send(Group.unreliable(null, GossipMessage.of(1, node("b", second)).encode()));
 
-      await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+      await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
       assertFalse(Witness.READ.get());
     }
   }
@@ -210,7 +210,7 @@ class HostileNetworkTest {
     GossipNode a = launch("a", first, false);
     GossipNode b = launch("b", second, false);
     a.seeds(List.of(second));
-    await().atMost(PATIENCE).until(() -> heard(b), List.of("a")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(b), List.of("a")::equals);
 
     NodeInfo fine = b.sightings().get(0).info();
     a.publish(because(fine, "x".repeat(GossipMessage.MAX_BYTES)));

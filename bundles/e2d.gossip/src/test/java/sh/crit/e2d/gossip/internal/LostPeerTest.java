@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.because;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,12 +87,12 @@ class LostPeerTest {
   }
 
   @Test
-  void aKilledPeerIsSilentUntilItIsReplaced() throws Exception {
+  void aKilledPeerIsUnreachableUntilItIsReplaced() throws Exception {
     Process child = spawn();
     await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
     child.destroyForcibly().waitFor();
     PeerSighting last = sightingOfEcho(a);
-    long other = a.sightings().get(0).heardNanos();
+    long other = a.sightings().get(0).lastSeenNanos();
 
     await().atMost(PATIENCE).until(() -> renewedBy(a, "b", other, Duration.ofSeconds(3)));
     assertEquals(last.info(), sightingOfEcho(a).info());
@@ -102,7 +102,7 @@ class LostPeerTest {
         .atMost(PATIENCE)
         .until(() -> !sightingOfEcho(a).info().instance().equals(last.info().instance()));
     await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
-    assertEquals(List.of("b", "echo"), heard(a));
+    assertEquals(List.of("b", "echo"), reachable(a));
   }
 
   /** Like a partition: two groups form, and must merge. */
@@ -112,15 +112,15 @@ class LostPeerTest {
     await().atMost(PATIENCE).until(this::echo, "[bee, one]"::equals);
 
     signal(child, "STOP");
-    long stopped = sightingOfEcho(a).heardNanos();
+    long stopped = sightingOfEcho(a).lastSeenNanos();
     await().atMost(PATIENCE).until(() -> renewedBy(a, "b", stopped, Duration.ofSeconds(15)));
-    assertTrue(sightingOfEcho(a).heardNanos() - stopped < Duration.ofSeconds(10).toNanos());
+    assertTrue(sightingOfEcho(a).lastSeenNanos() - stopped < Duration.ofSeconds(10).toNanos());
     signal(child, "CONT");
 
     a.publish(because(selfOfA, "two"));
     await().atMost(PATIENCE).until(this::echo, "[bee, two]"::equals);
-    long heard = sightingOfEcho(b).heardNanos();
-    await().atMost(PATIENCE).until(() -> renewedBy(b, "echo", heard, Duration.ofSeconds(2)));
+    long reachable = sightingOfEcho(b).lastSeenNanos();
+    await().atMost(PATIENCE).until(() -> renewedBy(b, "echo", reachable, Duration.ofSeconds(2)));
   }
 
   /** The states together are larger than the buffers of the connection to the stopped peer. */
@@ -149,11 +149,11 @@ class LostPeerTest {
   private static boolean renewedBy(GossipNode node, String peer, long since, Duration by) {
     return node.sightings().stream()
         .anyMatch(sighting ->
-            sighting.info().name().equals(peer) && sighting.heardNanos() - since > by.toNanos());
+            sighting.info().name().equals(peer) && sighting.lastSeenNanos() - since > by.toNanos());
   }
 
   private String echo() {
-    return heard(a).contains("echo") ? sightingOfEcho(a).info().reason() : "";
+    return reachable(a).contains("echo") ? sightingOfEcho(a).info().reason() : "";
   }
 
   private static PeerSighting sightingOfEcho(GossipNode node) {

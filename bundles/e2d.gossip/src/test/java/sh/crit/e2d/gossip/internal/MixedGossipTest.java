@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,8 +68,8 @@ class MixedGossipTest {
     return node;
   }
 
-  private static void awaitHeard(GossipNode node, String... names) {
-    await().atMost(PATIENCE).until(() -> heard(node), List.of(names)::equals);
+  private static void awaitSeen(GossipNode node, String... names) {
+    await().atMost(PATIENCE).until(() -> reachable(node), List.of(names)::equals);
   }
 
   @Test
@@ -77,15 +77,15 @@ class MixedGossipTest {
     GossipNode plain = launch("plain", first, Kind.PLAIN);
     GossipNode mixed = launch("mixed", second, Kind.MIXED);
 
-    awaitHeard(plain, "mixed");
-    awaitHeard(mixed, "plain");
+    awaitSeen(plain, "mixed");
+    awaitSeen(mixed, "plain");
     await().atMost(PATIENCE).until(() -> mixed.state().problem(), ""::equals);
     assertFalse(mixed.state().secured());
 
     plain.close();
     GossipNode secured = launch("secured", first, Kind.SECURED);
-    awaitHeard(secured, "mixed");
-    await().atMost(PATIENCE).until(() -> heard(mixed).contains("secured"));
+    awaitSeen(secured, "mixed");
+    await().atMost(PATIENCE).until(() -> reachable(mixed).contains("secured"));
     assertTrue(secured.state().secured());
   }
 
@@ -95,7 +95,7 @@ class MixedGossipTest {
     GossipNode mixed = launch("mixed", second, Kind.MIXED);
     launch("plain", third, Kind.PLAIN);
 
-    await().atMost(PATIENCE).until(() -> heard(mixed), List.of("plain", "secured")::equals);
-    awaitHeard(secured, "mixed");
+    await().atMost(PATIENCE).until(() -> reachable(mixed), List.of("plain", "secured")::equals);
+    awaitSeen(secured, "mixed");
   }
 }

@@ -46,12 +46,12 @@ class PeerSightingsTest {
     NodeInfo first = node("a", HERE);
     NodeInfo second = because(first, "x");
     sightings.update(second, 2);
-    long heard = clock.get();
+    long reachable = clock.get();
     pass(Duration.ofSeconds(1));
 
     assertEquals(Effect.STALE, sightings.update(first, 1));
     assertEquals(Effect.STALE, sightings.update(second, 2));
-    assertEquals(List.of(new PeerSighting(second, heard)), sightings.list());
+    assertEquals(List.of(new PeerSighting(second, reachable)), sightings.list());
   }
 
   @Test
@@ -74,7 +74,7 @@ class PeerSightingsTest {
   }
 
   @Test
-  void removesSilentPeersAfterAnHour() {
+  void removesUnreachablePeersAfterAnHour() {
     sightings.update(node("a", HERE), 1);
     pass(Duration.ofMinutes(1));
     sightings.update(node("b", THERE), 1);
@@ -89,7 +89,7 @@ class PeerSightingsTest {
   }
 
   @Test
-  void tooManyPeersReplaceTheLongestSilentFirst() {
+  void tooManyPeersReplaceTheLongestUnreachableFirst() {
     NodeInfo living = node("living", HERE);
     sightings.update(node("silent", THERE), 1);
     pass(Duration.ofSeconds(30));

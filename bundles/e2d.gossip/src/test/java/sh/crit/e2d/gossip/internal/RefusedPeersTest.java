@@ -3,8 +3,8 @@ package sh.crit.e2d.gossip.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ class RefusedPeersTest {
   private GossipNode cluster(Optional<TestCa> ca) {
     GossipNode a = launch("a", first, ca);
     launch("b", second, ca);
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
     assertEquals("", a.state().problem());
     return a;
   }
@@ -109,7 +109,7 @@ class RefusedPeersTest {
     awaitProblem(a, "refused 127\\.0\\.0\\.3 .*");
     x.close();
     GossipNode corrected = launch("c", stranger, ours);
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b", "c")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b", "c")::equals);
     corrected.seeds(List.of(first, second));
     await().atMost(PATIENCE).until(() -> a.state().problem(), ""::equals);
     assertEquals("", corrected.state().problem());

@@ -292,7 +292,7 @@ class RequestReplyTest {
   }
 
   @Test
-  void aPeerThatLeavesOrIsMissingIsSilent() {
+  void aPeerThatLeavesOrIsMissingIsUnreachable() {
     connect(true, GossipMessage.SCHEMA);
     CountDownLatch never = new CountDownLatch(1);
     answerer.answer(

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -90,17 +90,18 @@ class SecuredGossipContractTest extends GossipContractTest {
       intruder.gossip().seeds(everybody);
       await().atMost(PATIENCE).until(() -> intruder.gossip().state().joined());
       Gossip a = ours.get(0).gossip();
-      await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+      await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
 
       // Enough time for several attempts in both directions.
-      long start = sightingOf(a, "b").heardNanos();
+      long start = sightingOf(a, "b").lastSeenNanos();
       await()
           .atMost(PATIENCE)
-          .until(() -> sightingOf(a, "b").heardNanos() - start > Duration.ofSeconds(6).toNanos());
+          .until(
+              () -> sightingOf(a, "b").lastSeenNanos() - start > Duration.ofSeconds(6).toNanos());
 
-      assertEquals(List.of("b"), heard(a));
-      assertEquals(List.of("a"), heard(ours.get(1).gossip()));
-      assertEquals(List.of(), heard(intruder.gossip()));
+      assertEquals(List.of("b"), reachable(a));
+      assertEquals(List.of("a"), reachable(ours.get(1).gossip()));
+      assertEquals(List.of(), reachable(intruder.gossip()));
     } finally {
       intruder.stop().run();
     }
@@ -120,7 +121,7 @@ class SecuredGossipContractTest extends GossipContractTest {
     List<HostPort> addresses = List.of(free("127.0.0.1"), free("127.0.0.2"));
     List<Running> ours = launchAll(addresses);
     Gossip a = ours.get(0).gossip();
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
     AtomicInteger orders = new AtomicInteger();
     questions(ours.get(1)).answer("count", Asker.CLUSTER, text -> text + orders.incrementAndGet());
 
@@ -156,7 +157,7 @@ class SecuredGossipContractTest extends GossipContractTest {
     new Random(4711).nextBytes(file);
     List<Running> ours = launchAll(List.of(free("127.0.0.1"), free("127.0.0.2")));
     Gossip a = ours.get(0).gossip();
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b")::equals);
     CountDownLatch never = new CountDownLatch(1);
     questions(ours.get(1))
         .answerWithBytes(
@@ -234,7 +235,7 @@ class SecuredGossipContractTest extends GossipContractTest {
     Set<Integer> before = Sockets.listening();
     List<HostPort> addresses = List.of(free("127.0.0.1"), free("127.0.0.2"));
     List<Running> ours = launchAll(addresses);
-    await().atMost(PATIENCE).until(() -> heard(ours.get(0).gossip()), List.of("b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(ours.get(0).gossip()), List.of("b")::equals);
 
     Set<Integer> opened = new TreeSet<>(Sockets.listening());
     opened.removeAll(before);

@@ -43,7 +43,7 @@ class SuspectCheckTest {
   }
 
   @Test
-  void givesUpEachSilentSuspectAndRestsInBetween() throws Exception {
+  void givesUpEachUnreachableSuspectAndRestsInBetween() throws Exception {
     TimeScheduler timer = new TimeScheduler3();
     try {
       check.setDownProtocol(new Silence().setTimer(timer));

@@ -3,8 +3,8 @@ package sh.crit.e2d.gossip.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static sh.crit.e2d.gossip.contract.SampleNodes.free;
-import static sh.crit.e2d.gossip.contract.SampleNodes.heard;
 import static sh.crit.e2d.gossip.contract.SampleNodes.node;
+import static sh.crit.e2d.gossip.contract.SampleNodes.reachable;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ class WithdrawnKeyTest {
     GossipNode a = launch("a", all.get(0), first, all);
     launch("b", all.get(1), second, all);
     GossipNode late = launch("late", all.get(2), former, all);
-    await().atMost(PATIENCE).until(() -> heard(a), List.of("b", "late")::equals);
-    await().atMost(PATIENCE).until(() -> heard(late), List.of("a", "b")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(a), List.of("b", "late")::equals);
+    await().atMost(PATIENCE).until(() -> reachable(late), List.of("a", "b")::equals);
     assertEquals("", late.state().problem());
 
     Files.writeString(first, next);
@@ -66,6 +66,6 @@ class WithdrawnKeyTest {
         .atMost(PATIENCE)
         .until(() ->
             a.sightings().stream()
-                .anyMatch(s -> s.info().name().equals("b") && s.heardNanos() > now));
+                .anyMatch(s -> s.info().name().equals("b") && s.lastSeenNanos() > now));
   }
 }

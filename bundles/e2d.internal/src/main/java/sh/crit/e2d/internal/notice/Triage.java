@@ -155,7 +155,7 @@ public final class Triage {
           ? "intact, but on only one member"
           : dataWithoutQuorum() + "; " + backups();
     }
-    if (isLeaderSilent() && status.backups() != BackupHealth.NOT_CONFIGURED) {
+    if (isLeaderUnreachable() && status.backups() != BackupHealth.NOT_CONFIGURED) {
       return "intact, but at risk if all members are lost: the leader's e2d, which backs up new writes, is unreachable";
     }
     if (backupHealth() == BackupHealth.PENDING && isFollower()) {
@@ -280,12 +280,12 @@ public final class Triage {
   private boolean isWorseThanRestart() {
     boolean outage = !quorum || isMajorityUnreachable();
     return waits(WaitingState.RESTART)
-        && (silentMembers().size() > 1
+        && (unreachableMembers().size() > 1
             || warns(WarningCode.MEMBERS_MISSING)
             || (outage && status.requiredClusterSize() > 1));
   }
 
-  private List<MemberView> silentMembers() {
+  private List<MemberView> unreachableMembers() {
     return status.members().stream().filter(each -> !each.answers()).toList();
   }
 
@@ -303,9 +303,9 @@ public final class Triage {
     if (warns(WarningCode.STORE_CONFLICT)) {
       return "follow the warning [store-conflict] in e2d status, and check for a second cluster (split brain)";
     }
-    Optional<Notice> silent = warning(WarningCode.NODE_SILENT);
-    if (silent.isPresent()) {
-      return silent.get().line();
+    Optional<Notice> unresponsive = warning(WarningCode.NODE_SILENT);
+    if (unresponsive.isPresent()) {
+      return unresponsive.get().line();
     }
     if (backupHealth() == BackupHealth.FAILING) {
       return "fix the backups; e2d status and e2d snapshot status show the error";
@@ -327,10 +327,11 @@ public final class Triage {
 
   /** The advice is conditional, because this node may not have heard of a planned restart yet. */
   private String forMissingMembers() {
-    List<MemberView> silent = silentMembers();
-    if (silent.size() == 1 && silent.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
+    List<MemberView> unresponsive = unreachableMembers();
+    if (unresponsive.size() == 1
+        && unresponsive.get(0).stance().equals(Optional.of(Stance.PAUSED))) {
       return "run e2d resume on "
-          + silent.get(0).name()
+          + unresponsive.get(0).name()
           + ": a paused node does not start its etcd";
     }
     return "if members stay missing, start or replace them, or fix the network to them"
@@ -433,7 +434,7 @@ public final class Triage {
 
   private boolean lacksOtherMembers() {
     return warns(WarningCode.MEMBERS_MISSING)
-        || (lacksMembers() && !silentMembers().stream().allMatch(this::isLocal));
+        || (lacksMembers() && !unreachableMembers().stream().allMatch(this::isLocal));
   }
 
   private boolean isLocalMemberStopped() {
@@ -448,7 +449,7 @@ public final class Triage {
   }
 
   /** A member has no administrative state if its node was not heard. */
-  private boolean isLeaderSilent() {
+  private boolean isLeaderUnreachable() {
     return warns(WarningCode.NODE_SILENT)
         && status.members().stream()
             .anyMatch(each -> each.name().equals(status.leader()) && each.stance().isEmpty());

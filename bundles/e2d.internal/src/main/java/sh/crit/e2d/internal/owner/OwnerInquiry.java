@@ -21,7 +21,7 @@ final class OwnerInquiry {
   private long number;
   private long readNanos;
   private long skewMillis;
-  private OptionalLong heardNanos = OptionalLong.empty();
+  private OptionalLong lastSeenNanos = OptionalLong.empty();
 
   /** Notes a question that is in the store now. */
   void asked(long question, long nowNanos) {
@@ -50,7 +50,7 @@ final class OwnerInquiry {
       restart();
       overwritten++;
       if (overwritten >= OVERWRITES) {
-        heardNanos = OptionalLong.of(nowNanos);
+        lastSeenNanos = OptionalLong.of(nowNanos);
       }
     }
   }
@@ -70,7 +70,7 @@ final class OwnerInquiry {
     Claimant me = rule.me();
     boolean empty = me.role() == Claimant.Role.EMPTY;
     if (isAnsweredIn(exchange)) {
-      heardNanos = OptionalLong.of(nowNanos);
+      lastSeenNanos = OptionalLong.of(nowNanos);
       restart();
     }
     // A question that vanishes may have met an owner with another key. That must not stop a cluster
@@ -81,18 +81,18 @@ final class OwnerInquiry {
     readNanos = nowNanos;
     open.ifPresent(question -> question.unanswered(begunNanos, nowNanos));
     // An owner that was heard may only be rebooting, and a restore would keep it from starting.
-    Duration patience = empty && heardNanos.isPresent() ? me.place().patience() : Duration.ZERO;
-    if (open.filter(q -> q.isSilentFor(rule.timeToAnswer()) && q.isSilentFor(patience))
+    Duration patience = empty && lastSeenNanos.isPresent() ? me.place().patience() : Duration.ZERO;
+    if (open.filter(q -> q.isUnresponsiveFor(rule.timeToAnswer()) && q.isUnresponsiveFor(patience))
         .isPresent()) {
       return Answer.SILENT;
     }
-    return heardNanos.isPresent() ? Answer.ALIVE : Answer.PENDING;
+    return lastSeenNanos.isPresent() ? Answer.ALIVE : Answer.PENDING;
   }
 
   /** Whether it is time for a question. */
   boolean isDue(OwnerRecord.Exchange exchange, long nowNanos) {
     return open.isPresent()
         ? !exchange.isOpen()
-        : heardNanos.isEmpty() || nowNanos - heardNanos.getAsLong() >= AGAIN.toNanos();
+        : lastSeenNanos.isEmpty() || nowNanos - lastSeenNanos.getAsLong() >= AGAIN.toNanos();
   }
 }

@@ -268,11 +268,11 @@ record OwnerRule(OwnerRecord record, Claimant me) {
         : byAnswer(answer, Ruling.of(ifAlive), Ruling.free(Reason.SILENCE));
   }
 
-  private static Ruling byAnswer(Answer answer, Ruling ifAlive, Ruling ifSilent) {
+  private static Ruling byAnswer(Answer answer, Ruling ifAlive, Ruling ifUnresponsive) {
     return switch (answer) {
       case PENDING -> Ruling.of(Verdict.ASKING);
       case ALIVE -> ifAlive;
-      case SILENT -> ifSilent;
+      case SILENT -> ifUnresponsive;
     };
   }
 

@@ -27,7 +27,7 @@ public final class StoreQuestion {
   }
 
   /** Whether the last such reading began when the time was over. */
-  public boolean isSilentFor(Duration time) {
+  public boolean isUnresponsiveFor(Duration time) {
     return readNanos - askedNanos >= time.toNanos() + CALLS * slowest;
   }
 }

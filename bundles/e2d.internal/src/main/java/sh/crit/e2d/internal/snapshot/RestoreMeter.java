@@ -40,7 +40,7 @@ public final class RestoreMeter implements Consumer<String> {
   private long total;
   private int percent;
   private long nextLine;
-  private boolean silent;
+  private boolean unresponsive;
 
   /**
    * Starts the clock of a restore.
@@ -66,7 +66,7 @@ public final class RestoreMeter implements Consumer<String> {
   /** Returns one for a restore test, which measures the phases, but adds no lines of its own. */
   public static RestoreMeter ofTest(Consumer<String> lines, LongSupplier nanos) {
     RestoreMeter progress = new RestoreMeter("", "", lines, nanos);
-    progress.silent = true;
+    progress.unresponsive = true;
     return progress;
   }
 
@@ -163,7 +163,7 @@ public final class RestoreMeter implements Consumer<String> {
 
   private synchronized Optional<RestoreView> due() {
     long spent = nanos.getAsLong() - begun;
-    if (silent || spent < nextLine) {
+    if (unresponsive || spent < nextLine) {
       return Optional.empty();
     }
     nextLine = spent + BETWEEN_LINES;

@@ -148,7 +148,7 @@ class OwnerProtocolTest {
   }
 
   @Test
-  void anAnswerOfAnUnheardMemberDoesNotMakeACopy() {
+  void anAnswerOfAnUnseenMemberDoesNotMakeACopy() {
     Node joined = new Node(0xc1, "b");
     joined.members.put("a", "");
     assertEquals(Verdict.ASKING, joined.ask(original).verdict());
@@ -287,7 +287,7 @@ class OwnerProtocolTest {
   /** The second node never sees the unreadable record, because the first one replaces it. */
   @ParameterizedTest
   @CsvSource({"10", "60"})
-  void anOwnerWithAnotherKeyIsNotSilent(int secondsToRewrite) {
+  void anOwnerWithAnotherKeyIsNotUnresponsive(int secondsToRewrite) {
     List<Node> clones = List.of(new Node(0xc1, "b"), new Node(0xc1, "c"));
     clones.forEach(node -> node.past = Past.NONE.with(Mark.MOVED));
     for (int second = 0; second < 6 * secondsToRewrite; second++, millis += 1000) {
@@ -307,7 +307,8 @@ class OwnerProtocolTest {
 
   @ParameterizedTest
   @CsvSource({"true, SERVED_THROUGH", "false, NONE"})
-  void aSilentSuccessorSettlesOnlyAStartThatTheStoreAllowed(boolean checked, Finding expected) {
+  void anUnreachableSuccessorSettlesOnlyAStartThatTheStoreAllowed(
+      boolean checked, Finding expected) {
     millis += 60_000;
     Past started = new Past(false, false, "", 0, millis, Set.of());
     successor();

@@ -129,9 +129,9 @@ final class ReportArchive {
         }
         return true;
       } catch (E2dException e) {
-        boolean silent = e.code() == ErrorCode.UNREACHABLE;
-        problems.add(file + (silent ? " and the files after it: " : ": ") + e.getMessage());
-        return !silent;
+        boolean unresponsive = e.code() == ErrorCode.UNREACHABLE;
+        problems.add(file + (unresponsive ? " and the files after it: " : ": ") + e.getMessage());
+        return !unresponsive;
       }
     }
 

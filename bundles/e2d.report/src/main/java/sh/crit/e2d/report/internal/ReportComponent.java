@@ -87,11 +87,11 @@ public final class ReportComponent implements Reports {
     sources.add(
         new ReportArchive.Source(
             status.map(NodeStatusView::node).orElse("this node"), own()::read));
-    List<PeerSighting> heard = gossip.map(Gossip::sightings).orElse(List.of());
+    List<PeerSighting> reachable = gossip.map(Gossip::sightings).orElse(List.of());
     String ownUrl = status.map(NodeStatusView::peerUrl).orElse("");
     find(Questions.class)
-        .ifPresent(
-            questions -> sources.addAll(ReportQuestions.others(questions, heard, members, ownUrl)));
+        .ifPresent(questions ->
+            sources.addAll(ReportQuestions.others(questions, reachable, members, ownUrl)));
     return ReportArchive.write(sources, archive);
   }
 }

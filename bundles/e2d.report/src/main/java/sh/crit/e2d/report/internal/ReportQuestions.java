@@ -53,10 +53,10 @@ final class ReportQuestions {
     long now = System.nanoTime();
     sightings.stream()
         .filter(each ->
-            now - each.heardNanos() < GONE.toNanos()
+            now - each.lastSeenNanos() < GONE.toNanos()
                 || members.isEmpty()
                 || members.containsKey(each.info().peerUrl()))
-        .sorted(Comparator.comparingLong(each -> each.heardNanos() - now))
+        .sorted(Comparator.comparingLong(each -> each.lastSeenNanos() - now))
         .map(PeerSighting::info)
         .forEach(peer -> byUrl.put(peer.peerUrl(), source(questions, peer)));
     byUrl.remove(ownPeerUrl);

@@ -49,7 +49,7 @@ final class Disturbance {
 
   synchronized void written(long sent, long inTerm) {
     writes.add(new Write(sent, System.nanoTime() - sent, ""));
-    heard(inTerm);
+    reachable(inTerm);
   }
 
   synchronized void failed(long sent, String why) {
@@ -58,10 +58,10 @@ final class Disturbance {
 
   synchronized void renewed(long before, long inTerm) {
     leaseNanos = Math.max(leaseNanos, System.nanoTime() - before);
-    heard(inTerm);
+    reachable(inTerm);
   }
 
-  private void heard(long inTerm) {
+  private void reachable(long inTerm) {
     for (; term < inTerm; term++) {
       handOvers.add(System.nanoTime());
     }

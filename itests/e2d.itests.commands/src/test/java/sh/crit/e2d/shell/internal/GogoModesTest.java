@@ -162,13 +162,13 @@ class GogoModesTest {
     Path file = dataDir.resolve("answer");
     String text = line(false, "members").out();
     String json = line(true, "members").out();
-    Client.Reply silent = new Client.Reply(0, "", "");
+    Client.Reply unresponsive = new Client.Reply(0, "", "");
 
-    assertEquals(silent, line(false, "e2d:members > " + file));
-    assertEquals(silent, line(false, "members -o json >> " + file + "; members >> " + file));
-    assertEquals(silent, line(true, "members >> " + file));
-    assertEquals(silent, line(false, "(status) state >> " + file));
-    assertEquals(silent, line(false, "echo ((status) node) >> " + file));
+    assertEquals(unresponsive, line(false, "e2d:members > " + file));
+    assertEquals(unresponsive, line(false, "members -o json >> " + file + "; members >> " + file));
+    assertEquals(unresponsive, line(true, "members >> " + file));
+    assertEquals(unresponsive, line(false, "(status) state >> " + file));
+    assertEquals(unresponsive, line(false, "echo ((status) node) >> " + file));
     assertEquals(text + json + text + json + "running\nalpha\n", Files.readString(file));
 
     assertEquals(text, line(false, "members 2> " + file).out());

@@ -84,14 +84,14 @@ enum BrokenBrains implements DecisionMaker {
     }
   },
 
-  /** Removes every silent member at once. */
+  /** Removes every unreachable member at once. */
   REMOVES_THE_SILENT(4, "is removed from cluster") {
     @Override
     Optional<Step> instead(Observation seen, Decision right) {
-      return right.step().or(() -> seen.cluster().value().flatMap(c -> silent(seen, c)));
+      return right.step().or(() -> seen.cluster().value().flatMap(c -> unresponsive(seen, c)));
     }
 
-    private Optional<Step> silent(Observation seen, ClusterReading cluster) {
+    private Optional<Step> unresponsive(Observation seen, ClusterReading cluster) {
       return cluster.members().stream()
           .filter(m -> !m.peerUrls().contains(seen.self().peerUrl()))
           .filter(m -> seen.peers().sightings().stream().noneMatch(s -> isLate(s, m, seen)))
@@ -100,7 +100,7 @@ enum BrokenBrains implements DecisionMaker {
     }
 
     private boolean isLate(PeerSighting sighting, Member member, Observation seen) {
-      long age = seen.cluster().atNanos() - sighting.heardNanos();
+      long age = seen.cluster().atNanos() - sighting.lastSeenNanos();
       return member.peerUrls().contains(sighting.info().peerUrl()) && age < 6_000_000_000L;
     }
   },
@@ -271,7 +271,9 @@ enum BrokenBrains implements DecisionMaker {
     }
   },
 
-  /** Starts a member that its cluster lists elsewhere before a node with the same data is heard. */
+  /**
+   * Starts a member that its cluster lists elsewhere before a node with the same data is reachable.
+   */
   STARTS_A_COPY(2, "that runs on another machine") {
     @Override
     Set<FaultKind> kinds() {

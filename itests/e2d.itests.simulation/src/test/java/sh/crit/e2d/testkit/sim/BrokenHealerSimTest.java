@@ -46,7 +46,7 @@ class BrokenHealerSimTest {
     };
   }
 
-  private static DecisionMaker abortsTheSilent() {
+  private static DecisionMaker abortsTheUnresponsive() {
     return also(
         Situation.HUNG_ETCD,
         seen ->
@@ -74,13 +74,17 @@ class BrokenHealerSimTest {
 
   @Test
   void abortingAnEtcdThatLoads() {
-    assertDetected("does not hang", 3, abortsTheSilent(), run -> DirectedRun.load(run.leader()));
+    assertDetected(
+        "does not hang", 3, abortsTheUnresponsive(), run -> DirectedRun.load(run.leader()));
   }
 
   @Test
   void abortingAlthoughAllHang() {
     assertDetected(
-        "all hang alike", 3, abortsTheSilent(), run -> run.machines().forEach(DirectedRun::hang));
+        "all hang alike",
+        3,
+        abortsTheUnresponsive(),
+        run -> run.machines().forEach(DirectedRun::hang));
   }
 
   @Test

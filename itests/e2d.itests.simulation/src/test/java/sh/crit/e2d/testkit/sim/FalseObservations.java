@@ -77,7 +77,7 @@ final class FalseObservations {
             Optional.empty(),
             Optional.empty(),
             i.owner()),
-        sighting.heardNanos());
+        sighting.lastSeenNanos());
   }
 
   /** As if data that etcd refused once were corrupt. */

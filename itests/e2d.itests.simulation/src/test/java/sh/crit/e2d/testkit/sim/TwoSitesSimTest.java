@@ -71,7 +71,7 @@ class TwoSitesSimTest {
   }
 
   @Test
-  void aSlowStartIsNotTakenForASilentStore() {
+  void aSlowStartIsNotTakenForAnUnresponsiveStore() {
     assertDoesNotThrow(() -> new TwoSites(10, Variant.REAL).returnSlowly(60, 0));
   }
 

@@ -221,7 +221,7 @@ final class HealingGuard {
     List<List<Long>> versions =
         seen.peers().sightings().stream()
             .filter(s ->
-                s.heardNanos() >= seen.cluster().atNanos()
+                s.lastSeenNanos() >= seen.cluster().atNanos()
                     && s.info().data().isOf(basis.clusterId(), basis.leaderId()))
             .flatMap(s -> s.info().vitals().stream())
             .limit(1)

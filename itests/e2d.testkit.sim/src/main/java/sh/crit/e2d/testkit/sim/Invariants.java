@@ -217,7 +217,7 @@ final class Invariants implements EtcdListener {
         .filter(h -> h.disk().data().filter(d -> d.memberId() == memberId).isPresent())
         .allMatch(h ->
             h.node() != leader
-                && (network.silentFor(Channel.GOSSIP, h.node(), leader)
+                && (network.unresponsiveFor(Channel.GOSSIP, h.node(), leader)
                         >= consent.silenceBeforeRemoval(h.node()).toNanos()
                     || network.sinceReconnection(Channel.GOSSIP, h.node(), leader) <= ON_ITS_WAY));
   }

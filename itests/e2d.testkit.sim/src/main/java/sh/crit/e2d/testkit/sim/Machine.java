@@ -310,7 +310,7 @@ final class Machine {
     }
 
     @Override
-    public boolean isSilent() {
+    public boolean isUnresponsive() {
       return !sim.machines().stream().allMatch(this::answers);
     }
 

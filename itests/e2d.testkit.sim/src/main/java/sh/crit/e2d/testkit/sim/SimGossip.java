@@ -27,7 +27,7 @@ final class SimGossip implements Gossip {
     SimGossip at(HostPort address);
   }
 
-  private record Heard(long number, PeerSighting sighting) {}
+  private record Seen(long number, PeerSighting sighting) {}
 
   private final World world;
   private final SimNetwork network;
@@ -36,7 +36,7 @@ final class SimGossip implements Gossip {
   private final Addresses addresses;
   private final BooleanSupplier alive;
   private final LongSupplier frozenUntil;
-  private final Map<String, Heard> heard = new TreeMap<>();
+  private final Map<String, Seen> reachable = new TreeMap<>();
 
   /** The cached view of all nodes; null when it must be rebuilt. */
   private List<PeerSighting> sightings;
@@ -120,11 +120,11 @@ final class SimGossip implements Gossip {
     }
     known.add(word.gossip());
     String key = word.name() + "/" + word.instance();
-    Heard before = heard.get(key);
+    Seen before = reachable.get(key);
     if (before != null && before.number >= wordNumber) {
       return;
     }
-    heard.put(key, new Heard(wordNumber, new PeerSighting(word, scheduler.nanos())));
+    reachable.put(key, new Seen(wordNumber, new PeerSighting(word, scheduler.nanos())));
     sightings = null;
     if (before == null || !before.sighting.info().equals(word)) {
       List.copyOf(listeners).forEach(Runnable::run);
@@ -143,7 +143,7 @@ final class SimGossip implements Gossip {
   @Override
   public List<PeerSighting> sightings() {
     if (sightings == null) {
-      sightings = heard.values().stream().map(Heard::sighting).collect(toUnmodifiableList());
+      sightings = reachable.values().stream().map(Seen::sighting).collect(toUnmodifiableList());
     }
     return sightings;
   }

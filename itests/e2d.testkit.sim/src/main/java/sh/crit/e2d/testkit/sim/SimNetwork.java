@@ -155,7 +155,7 @@ public final class SimNetwork {
   }
 
   /** Returns how long no message of one has reached the other. */
-  public long silentFor(Channel channel, int from, int to) {
+  public long unresponsiveFor(Channel channel, int from, int to) {
     return world.now() - links.get(channel).delivered[from][to];
   }
 

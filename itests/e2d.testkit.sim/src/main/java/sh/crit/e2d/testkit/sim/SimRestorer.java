@@ -34,7 +34,7 @@ final class SimRestorer implements Restorer {
     boolean reads(String backup);
 
     /** Whether a node cannot be asked. */
-    boolean isSilent();
+    boolean isUnresponsive();
 
     /** Called before data is created from a backup. */
     void restores(Ballot ballot);
@@ -70,8 +70,8 @@ final class SimRestorer implements Restorer {
     scheduler.blockFor(SLOWEST);
     if (!store.reads(host.node(), backup) && !elsewhere.reads(backup)) {
       requireAnswer();
-      // As in PeerBackups: a silent node may have it.
-      ErrorCode code = elsewhere.isSilent() ? ErrorCode.UNREACHABLE : ErrorCode.NOT_FOUND;
+      // As in PeerBackups: an unreachable node may have it.
+      ErrorCode code = elsewhere.isUnresponsive() ? ErrorCode.UNREACHABLE : ErrorCode.NOT_FOUND;
       throw failure(code, "no reachable node can read " + backup);
     }
   }

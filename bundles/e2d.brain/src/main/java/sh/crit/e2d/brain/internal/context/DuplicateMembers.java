@@ -43,11 +43,11 @@ public final class DuplicateMembers {
         holders(context.present(), own.clusterId(), own.memberId())
             .filter(p -> !isHere(context, p))
             .map(p -> line(context, p, ""));
-    Stream<String> silent =
-        holders(context.silent(), own.clusterId(), own.memberId())
+    Stream<String> unreachable =
+        holders(context.unreachable(), own.clusterId(), own.memberId())
             .filter(p -> !isHere(context, p) && isFurther(p.data(), own))
             .map(p -> line(context, p, ", unreachable now, which last reported more recent data,"));
-    return Stream.concat(present, silent).toList();
+    return Stream.concat(present, unreachable).toList();
   }
 
   /**

@@ -63,7 +63,7 @@ public final class FailureDetector {
    * Whether a present node has the member's data, at any address, or may have it, because it is at
    * the member's address and the data was not seen elsewhere.
    */
-  private static boolean isHeard(RuleContext context, Member member) {
+  private static boolean isReachable(RuleContext context, Member member) {
     long cluster =
         context
             .cluster()
@@ -73,7 +73,7 @@ public final class FailureDetector {
       return true;
     }
     boolean moved =
-        DuplicateMembers.holders(context.silent(), cluster, member.id())
+        DuplicateMembers.holders(context.unreachable(), cluster, member.id())
             .anyMatch(p -> !member.isAt(p.peerUrl()));
     return context.present().stream()
         .filter(p -> member.isAt(p.peerUrl()))
@@ -82,19 +82,19 @@ public final class FailureDetector {
 
   /** Whether the member was neither heard nor answered. That alone is no reason to act. */
   public static boolean isAbsent(RuleContext context, Member member) {
-    return isSilent(context, member, ANSWER_COUNTS_NANOS);
+    return isUnreachable(context, member, ANSWER_COUNTS_NANOS);
   }
 
   /** Whether the member's node is not present, and its etcd has not answered for this time. */
-  public static boolean isSilent(RuleContext context, Member member, long nanos) {
+  public static boolean isUnreachable(RuleContext context, Member member, long nanos) {
     if (member.isAt(context.self().peerUrl())) {
       return false;
     }
-    boolean heard = isHeard(context, member);
+    boolean reachable = isReachable(context, member);
     boolean answered =
         context.seen().peers().heartbeats().stream()
             .filter(p -> p.memberId() == member.id())
             .anyMatch(p -> context.nowNanos() - p.answeredNanos() <= nanos);
-    return !heard && !answered;
+    return !reachable && !answered;
   }
 }

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.Placement;
  *
  * <p>That alone does not show that their cluster has ended: it may have moved on to other machines
  * while this node was cut off. So without a quorum the proof counts only if the platform lists this
- * node's machine, and a node is heard on every machine that it lists, in whatever state.
+ * node's machine, and a node is reachable on every machine that it lists, in whatever state.
  */
 public final class GoneMachines {
   private static final long LIST_COUNTS_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -39,7 +39,7 @@ public final class GoneMachines {
         && context.present().stream().noneMatch(p -> p.data().memberId() == member.id());
   }
 
-  /** Whether nothing has to wait for a silent node. */
+  /** Whether nothing has to wait for an unreachable node. */
   boolean has(NodeInfo node) {
     return placements
         .all()
@@ -88,19 +88,19 @@ public final class GoneMachines {
       return List.of(
           WaitingState.DISCOVERY.of("the platform to list the machines of the present nodes"));
     }
-    return unheard().stream()
+    return unseen().stream()
         .map(m -> WaitingState.UNHEARD_MACHINE.of(m.id() + ", which may hold data,"))
         .toList();
   }
 
-  /** The listed machines on which no node is heard. */
-  public List<CloudMachine> unheard() {
-    List<CloudMachine> heard =
+  /** The listed machines on which no node is reachable. */
+  public List<CloudMachine> unseen() {
+    List<CloudMachine> reachable =
         Stream.concat(
                 Stream.of(context.self().gossip()),
                 context.present().stream().map(NodeInfo::gossip))
             .flatMap(a -> context.platform().at(a).stream())
             .toList();
-    return context.platform().existing().stream().filter(m -> !heard.contains(m)).toList();
+    return context.platform().existing().stream().filter(m -> !reachable.contains(m)).toList();
   }
 }

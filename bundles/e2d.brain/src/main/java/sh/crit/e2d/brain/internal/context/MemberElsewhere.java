@@ -25,20 +25,20 @@ public final class MemberElsewhere {
         .or(() -> nodeWithSameName(context, listed));
   }
 
-  /** Includes silent nodes, because unreachable does not mean dead. */
+  /** Includes unreachable nodes, because unreachable does not mean dead. */
   private static Optional<Awaited> holding(
       RuleContext context, ClusterReading cluster, Member listed) {
     Stream<Awaited> present =
         DuplicateMembers.holders(context.present(), cluster.clusterId(), listed.id())
             .filter(p -> !DuplicateMembers.isHere(context, p))
             .map(p -> WaitingState.MEMBER_ELSEWHERE.of(label(p) + " holds that member's data"));
-    Stream<Awaited> silent =
-        DuplicateMembers.holders(context.silent(), cluster.clusterId(), listed.id())
+    Stream<Awaited> unreachable =
+        DuplicateMembers.holders(context.unreachable(), cluster.clusterId(), listed.id())
             .filter(p -> !DuplicateMembers.isHere(context, p))
             .map(p ->
                 WaitingState.MEMBER_ELSEWHERE.of(
                     label(p) + " held that member's data when it was last reachable"));
-    return Stream.concat(present, silent).findFirst();
+    return Stream.concat(present, unreachable).findFirst();
   }
 
   /** No etcd runs here, so one that answers as this member runs on another node. */

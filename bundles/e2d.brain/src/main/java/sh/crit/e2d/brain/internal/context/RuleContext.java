@@ -36,7 +36,7 @@ public final class RuleContext {
   private final Memory memory;
   private final long nowNanos;
   private final List<NodeInfo> present;
-  private final List<NodeInfo> silent;
+  private final List<NodeInfo> unreachable;
   private final List<NodeInfo> clusterPeers;
   private final Checkup checkup;
   private final GoneMachines goneMachines;
@@ -48,12 +48,12 @@ public final class RuleContext {
     this.memory = memory;
     this.nowNanos = nowNanos;
     this.present = peers(s -> isFresh(s) && isLatestInstance(s));
-    List<NodeInfo> unheard = peers(s -> !isFresh(s)).stream().filter(this::isNotReplaced).toList();
+    List<NodeInfo> unseen = peers(s -> !isFresh(s)).stream().filter(this::isNotReplaced).toList();
     this.clusterPeers =
         present.stream().filter(p -> ConfigurationConflicts.between(this, p).isEmpty()).toList();
     this.goneMachines = new GoneMachines(this);
-    this.gone = unheard.stream().filter(goneMachines::has).toList();
-    this.silent = unheard.stream().filter(p -> !gone.contains(p)).toList();
+    this.gone = unseen.stream().filter(goneMachines::has).toList();
+    this.unreachable = unseen.stream().filter(p -> !gone.contains(p)).toList();
     this.checkup = new Checkup(this);
   }
 
@@ -68,7 +68,7 @@ public final class RuleContext {
     this.memory = other;
     this.nowNanos = same.nowNanos;
     this.present = same.present;
-    this.silent = same.silent;
+    this.unreachable = same.unreachable;
     this.clusterPeers = same.clusterPeers;
     this.checkup = same.checkup;
     this.goneMachines = same.goneMachines;
@@ -76,7 +76,7 @@ public final class RuleContext {
   }
 
   private boolean isFresh(PeerSighting sighting) {
-    return nowNanos - sighting.heardNanos() <= spec.presence().toNanos();
+    return nowNanos - sighting.lastSeenNanos() <= spec.presence().toNanos();
   }
 
   /** If a node was just restarted, only its newest instance counts. */
@@ -91,8 +91,8 @@ public final class RuleContext {
 
   /** Also chooses between two instances that were heard at the same time. */
   private static boolean isLater(PeerSighting one, PeerSighting than) {
-    return one.heardNanos() > than.heardNanos()
-        || (one.heardNanos() == than.heardNanos()
+    return one.lastSeenNanos() > than.lastSeenNanos()
+        || (one.lastSeenNanos() == than.lastSeenNanos()
             && one.info().instance().compareTo(than.info().instance()) > 0);
   }
 
@@ -114,10 +114,10 @@ public final class RuleContext {
         || (word.name().equals(self().name()) && word.gossip().equals(self().gossip()));
   }
 
-  /** A node that is heard at the same address replaces the silent one. */
-  private boolean isNotReplaced(NodeInfo silent) {
-    return present.stream().noneMatch(p -> p.gossip().equals(silent.gossip()))
-        && !silent.gossip().equals(self().gossip());
+  /** A node that is reachable at the same address replaces the silent one. */
+  private boolean isNotReplaced(NodeInfo unreachable) {
+    return present.stream().noneMatch(p -> p.gossip().equals(unreachable.gossip()))
+        && !unreachable.gossip().equals(self().gossip());
   }
 
   /** Which of the present nodes are unhealthy. */
@@ -164,11 +164,11 @@ public final class RuleContext {
   }
 
   /**
-   * Nodes that were heard once and not lately, unless they are gone or another node is heard at
+   * Nodes that were heard once and not lately, unless they are gone or another node is reachable at
    * their address.
    */
-  public List<NodeInfo> silent() {
-    return silent;
+  public List<NodeInfo> unreachable() {
+    return unreachable;
   }
 
   /** Nodes that were heard once and never return. They count like nodes that are back empty. */

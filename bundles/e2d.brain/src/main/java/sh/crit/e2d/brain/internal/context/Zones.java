@@ -28,7 +28,7 @@ public final class Zones {
   public Zones(RuleContext context) {
     this.context = context;
     context.seen().peers().sightings().stream()
-        .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
+        .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos))
         .map(PeerSighting::info)
         .forEach(p ->
             byPeerUrl.put(

@@ -40,7 +40,7 @@ public final class BackupChoice {
     boolean matters = context.data().isAbsent() && context.cluster().isEmpty();
     List<String> nodes =
         matters
-            ? KnownBackups.untold(context).stream().map(KnownBackups.SilentNode::node).toList()
+            ? KnownBackups.untold(context).stream().map(KnownBackups.UnreachableNode::node).toList()
             : List.of();
     Map<String, Long> before = context.memory().restoreProgress().untoldSince();
     Map<String, Long> now = new TreeMap<>();
@@ -152,7 +152,7 @@ public final class BackupChoice {
   static Optional<Decision> waitForAnnouncements(
       RuleContext context, List<Ballot.InitialMember> initialMembers) {
     boolean found = KnownBackups.best(context).isPresent();
-    List<KnownBackups.SilentNode> untold =
+    List<KnownBackups.UnreachableNode> untold =
         KnownBackups.untold(context).stream()
             .filter(u ->
                 isNew(context, u)
@@ -161,7 +161,7 @@ public final class BackupChoice {
     if (untold.isEmpty() || kind(context) == Kind.DISREGARDED || ordered(context).isPresent()) {
       return Optional.empty();
     }
-    boolean reading = untold.stream().anyMatch(KnownBackups.SilentNode::reading);
+    boolean reading = untold.stream().anyMatch(KnownBackups.UnreachableNode::reading);
     String then =
         (reading ? ", as long as that makes progress" : ", for up to healthCheckTimeout")
             + "; then backup "
@@ -207,15 +207,15 @@ public final class BackupChoice {
                         + " gossip sends backups")));
   }
 
-  private static boolean isNew(RuleContext context, KnownBackups.SilentNode untold) {
+  private static boolean isNew(RuleContext context, KnownBackups.UnreachableNode untold) {
     long now = context.nowNanos();
     long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
     return untold.reading() || now - since <= context.spec().healthTimeout().toNanos();
   }
 
-  private static List<Awaited> lines(List<KnownBackups.SilentNode> untold, String last) {
+  private static List<Awaited> lines(List<KnownBackups.UnreachableNode> untold, String last) {
     List<Awaited> lines =
-        new ArrayList<>(untold.stream().map(KnownBackups.SilentNode::line).toList());
+        new ArrayList<>(untold.stream().map(KnownBackups.UnreachableNode::line).toList());
     lines.set(lines.size() - 1, lines.get(lines.size() - 1).with(last));
     return lines;
   }

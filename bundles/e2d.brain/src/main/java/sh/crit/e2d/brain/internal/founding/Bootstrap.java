@@ -98,7 +98,7 @@ public final class Bootstrap {
         && ballot.founders().stream()
             .filter(f -> !f.name().equals(context.self().name()))
             .allMatch(f ->
-                Stream.concat(context.present().stream(), context.silent().stream())
+                Stream.concat(context.present().stream(), context.unreachable().stream())
                     .filter(p -> p.name().equals(f.name()))
                     .anyMatch(p -> p.founding().current().filter(ballot::isSame).isPresent()));
   }

@@ -155,7 +155,7 @@ public final class BootstrapFromBackup {
       return false;
     }
     return context.seen().backup().isPending()
-        || (context.silent().isEmpty()
+        || (context.unreachable().isEmpty()
             && KnownBackups.best(context)
                 .filter(best -> !best.id().equals(agreed.backup()))
                 .isPresent());
@@ -163,7 +163,7 @@ public final class BootstrapFromBackup {
 
   /** Whether an initial member has data, or had some when last heard. */
   private static boolean hasBegun(RuleContext context, Ballot agreed) {
-    return Stream.concat(context.present().stream(), context.silent().stream())
+    return Stream.concat(context.present().stream(), context.unreachable().stream())
         .filter(p -> p.etcdRunning() || !p.data().isAbsent())
         .anyMatch(p -> agreed.includes(p.peerUrl()));
   }

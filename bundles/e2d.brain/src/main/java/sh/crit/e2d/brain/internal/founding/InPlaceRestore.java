@@ -74,7 +74,7 @@ public final class InPlaceRestore {
   public static Optional<Decision> decide(RuleContext context) {
     Optional<Rewind> own = own(context);
     if (own.isEmpty()) {
-      return heard(context).or(() -> removedMembersData(context));
+      return reachable(context).or(() -> removedMembersData(context));
     }
     DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_REQUESTED);
     if (own.get().decided()) {
@@ -135,7 +135,7 @@ public final class InPlaceRestore {
   }
 
   /** Only a member of that cluster, whose etcd runs on its data, has anything to accept. */
-  private static Optional<Decision> heard(RuleContext context) {
+  private static Optional<Decision> reachable(RuleContext context) {
     return context.clusterPeers().stream()
         .filter(p -> p.rewind().filter(r -> r.isBy(p.peerUrl())).isPresent())
         .map(p -> p.rewind().get())

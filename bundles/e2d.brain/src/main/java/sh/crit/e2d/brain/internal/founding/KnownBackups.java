@@ -30,7 +30,7 @@ public final class KnownBackups {
    * @param reading whether it is reading its store, which has not failed
    * @param line what this node waits for, in words
    */
-  record SilentNode(
+  record UnreachableNode(
       String node,
       Ballot.InitialMember initialMember,
       boolean holds,
@@ -144,15 +144,15 @@ public final class KnownBackups {
    * The nodes that may have a better backup than the best known one: those that have not announced
    * theirs yet, and silent ones that announced a better backup before.
    */
-  static List<SilentNode> untold(RuleContext context) {
-    List<SilentNode> untold = new ArrayList<>();
+  static List<UnreachableNode> untold(RuleContext context) {
+    List<UnreachableNode> untold = new ArrayList<>();
     boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
     if (context.seen().backup().value().isEmpty() && !told) {
       Awaited line =
           WaitingState.STORE.of(
               "the backup store of this node: " + context.seen().backup().problem());
       untold.add(
-          new SilentNode(
+          new UnreachableNode(
               context.self().instance(),
               context.self().initialMember(),
               false,
@@ -163,7 +163,7 @@ public final class KnownBackups {
         .map(p -> untold(p, false, WaitingState.OTHER_NODE.of(p.name() + announcement(p))))
         .forEach(untold::add);
     Optional<Offer> best = best(context);
-    context.silent().stream()
+    context.unreachable().stream()
         .filter(p -> ConfigurationConflicts.between(context, p).isEmpty())
         .filter(p ->
             told(p)
@@ -185,8 +185,8 @@ public final class KnownBackups {
             + backup);
   }
 
-  private static SilentNode untold(NodeInfo node, boolean holds, Awaited line) {
-    return new SilentNode(
+  private static UnreachableNode untold(NodeInfo node, boolean holds, Awaited line) {
+    return new UnreachableNode(
         node.instance(),
         new Ballot.InitialMember(node.name(), node.peerUrl()),
         holds,

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.cluster.Vitals;
  * suspended instead. Killing it would also end a defragmentation that makes progress.
  */
 final class StuckLeader {
-  private static final long SILENT_ELECTIONS = 4;
+  private static final long UNREACHABLE_ELECTIONS = 4;
 
   /** Followers begin an election after one to two timeouts. */
   private static final long SUSPENDED_ELECTIONS = 3;
@@ -47,7 +47,8 @@ final class StuckLeader {
             && progress.answersPeers()
             && (self.isBehind()
                 || (self.onlyVotes()
-                    && progress.silentMillis() >= SILENT_ELECTIONS * Math.max(1000, election)));
+                    && progress.silentMillis()
+                        >= UNREACHABLE_ELECTIONS * Math.max(1000, election)));
     if (!stuck || leaderId(context) != self.id() || successors(checkup).isEmpty()) {
       return Optional.empty();
     }

@@ -49,17 +49,17 @@ public final class AbandonedCopies {
             r -> r.gaveUp(context.data()) && !r.isBehind(context.data()) && !isLost(context, r));
   }
 
-  /** Whether all nodes are heard, and none has other data than what the recovery gave up. */
+  /** Whether all nodes are reachable, and none has other data than what the recovery gave up. */
   private static boolean isLost(RuleContext context, RecoveryRecord recovery) {
     return areAllKnown(context)
         && context.clusterPeers().stream()
             .allMatch(p -> !p.data().isIntact() || recovery.gaveUp(p.data()));
   }
 
-  /** Whether all nodes are heard, and have read their data. */
+  /** Whether all nodes are reachable, and have read their data. */
   static boolean areAllKnown(RuleContext context) {
     return context.clusterPeers().size() + 1 >= context.size()
-        && NoClusterRules.unheard(context).isEmpty()
+        && NoClusterRules.unseen(context).isEmpty()
         && QuorumLossDetector.unread(context).isEmpty();
   }
 

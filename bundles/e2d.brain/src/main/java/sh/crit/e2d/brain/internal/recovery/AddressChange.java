@@ -250,7 +250,7 @@ public final class AddressChange {
     return context.nowNanos() - context.memory().startedNanos() > timeout
         && member.id() != cluster.leaderId()
         && context.seen().peers().sightings().stream()
-            .filter(s -> context.nowNanos() - s.heardNanos() <= timeout)
+            .filter(s -> context.nowNanos() - s.lastSeenNanos() <= timeout)
             .noneMatch(s -> mayHold(s.info(), cluster, member));
   }
 
@@ -271,7 +271,7 @@ public final class AddressChange {
       }
       List<NodeInfo> holders =
           DuplicateMembers.holders(context.present(), cluster.clusterId(), id).toList();
-      // Right after its node has moved, the member is heard at two addresses.
+      // Right after its node has moved, the member is reachable at two addresses.
       next =
           holders.size() == 1 && id > own
               ? at(cluster.members(), holders.get(0).peerUrl(), id)

@@ -137,12 +137,12 @@ public final class DivergedClusters {
   public static Optional<Decision> beforeSoleVoter(RuleContext context) {
     boolean early =
         context.nowNanos() - context.memory().startedNanos() <= context.spec().presence().toNanos();
-    List<Awaited> unheard = context.size() > 1 ? NoClusterRules.unheard(context) : List.of();
-    return unheard.isEmpty() || !early
+    List<Awaited> unseen = context.size() > 1 ? NoClusterRules.unseen(context) : List.of();
+    return unseen.isEmpty() || !early
         ? Optional.empty()
         : Optional.of(
             new DecisionBuilder(context, Situation.SINGLE_RESTARTS)
-                .wait(NodeStatus.WAITING, "this node is the only member in its data", unheard));
+                .wait(NodeStatus.WAITING, "this node is the only member in its data", unseen));
   }
 
   /** Nodes that run the same cluster without this member, as this one runs it without theirs. */

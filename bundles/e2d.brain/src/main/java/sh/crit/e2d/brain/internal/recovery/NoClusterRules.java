@@ -167,7 +167,7 @@ public final class NoClusterRules {
     if (!platform.lists(context.self().gossip())) {
       return Optional.of(WaitingState.UNLISTED.of("this machine"));
     }
-    return context.goneMachines().unheard().stream()
+    return context.goneMachines().unseen().stream()
         .filter(m -> m.state() == CloudMachine.State.RUNNING)
         .map(m -> WaitingState.UNHEARD_MACHINE.of(m.id()))
         .findFirst();
@@ -216,7 +216,7 @@ public final class NoClusterRules {
       }
     }
     String remedy = found.isEmpty() ? "; if it is permanently lost, run e2d forget" : "";
-    for (NodeInfo peer : context.silent()) {
+    for (NodeInfo peer : context.unreachable()) {
       if ((peer.etcdRunning() || !peer.data().isAbsent())
           && !InPlaceRestore.wasRemovedBefore(context, peer)) {
         found.add(
@@ -258,9 +258,9 @@ public final class NoClusterRules {
                     + ", until that is read or moved away"));
       }
     }
-    found.addAll(unheard(context));
+    found.addAll(unseen(context));
     if (context.withoutQuorumNanos() <= context.spec().healthTimeout().toNanos()) {
-      context.goneMachines().unheard().stream()
+      context.goneMachines().unseen().stream()
           .filter(m -> m.state() == CloudMachine.State.TERMINATING)
           .forEach(m ->
               found.add(
@@ -273,7 +273,7 @@ public final class NoClusterRules {
   }
 
   /** Nodes that discovery names but that were never heard. */
-  static List<Awaited> unheard(RuleContext context) {
+  static List<Awaited> unseen(RuleContext context) {
     List<Awaited> found = new ArrayList<>();
     if (context.seen().peers().discovered().value().isEmpty()) {
       found.add(

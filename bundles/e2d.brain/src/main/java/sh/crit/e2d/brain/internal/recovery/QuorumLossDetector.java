@@ -163,7 +163,7 @@ public record QuorumLossDetector(
     ConfigurationConflicts.all(context).stream()
         .map(WaitingState.CONFIGURATION::of)
         .forEach(awaited::add);
-    awaited.addAll(NoClusterRules.unheard(context));
+    awaited.addAll(NoClusterRules.unseen(context));
     awaited.addAll(unread(context));
     duplicates(survivors).map(WaitingState.OTHER_NODE::of).forEach(awaited::add);
     return awaited;

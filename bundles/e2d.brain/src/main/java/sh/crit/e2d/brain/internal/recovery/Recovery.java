@@ -376,14 +376,14 @@ public final class Recovery {
     if (!candidate && !movesDataAside) {
       return builder.wait(NodeStatus.WAITING, reason, List.of(awaited(context, loss, own)));
     }
-    List<Awaited> silent =
+    List<Awaited> unreachable =
         context.clusterPeers().stream()
             .filter(p -> !p.recovery().equals(own))
             .map(NodeInfo::name)
             .map(n -> WaitingState.OTHER_NODE.of("the promise of " + n))
             .toList();
-    if (!silent.isEmpty()) {
-      return builder.wait(NodeStatus.WAITING, reason, silent);
+    if (!unreachable.isEmpty()) {
+      return builder.wait(NodeStatus.WAITING, reason, unreachable);
     }
     List<Awaited> missing =
         movesDataAside ? LeftOutNodes.missing(context, Recovery::willBeEmpty) : List.of();

@@ -37,8 +37,8 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
  * cluster. So silence alone delays a start only briefly. A longer wait needs a sign of a successor.
  */
 public final class Successors {
-  /** A node that runs is heard well within this time. */
-  private static final Duration FOR_SILENT_NODES = Duration.ofSeconds(8);
+  /** A node that runs is reachable well within this time. */
+  private static final Duration FOR_UNREACHABLE_NODES = Duration.ofSeconds(8);
 
   private static final Duration FOR_DISCOVERY = Duration.ofSeconds(12);
 
@@ -163,7 +163,7 @@ public final class Successors {
     Fact<List<HostPort>> discovery = context.seen().peers().discovered();
     Fact<StoreStanding> store = context.store();
     RestoreTrace trace = store.value().map(StoreStanding::trace).orElse(RestoreTrace.NONE);
-    List<HostPort> unheard =
+    List<HostPort> unseen =
         discovery.value().orElse(List.of()).stream().filter(a -> !isKnown(context, a)).toList();
     List<Awaited> waits = new ArrayList<>();
     if (discovery.value().isEmpty()) {
@@ -172,16 +172,15 @@ public final class Successors {
               waits.add(
                   WaitingState.MOMENT.of(
                       "discovery to answer" + limit + ": " + discovery.problem())));
-    } else if (!canRunCluster(context, unheard)) {
+    } else if (!canRunCluster(context, unseen)) {
       return List.of();
     } else if (trace == RestoreTrace.NONE) {
-      ofAddresses(context, unheard).ifPresent(waits::add);
+      ofAddresses(context, unseen).ifPresent(waits::add);
     } else {
       (trace == RestoreTrace.BEGUN
               ? limit(context, context.spec().healthTimeout())
               : Optional.of(""))
-          .ifPresent(
-              limit -> waits.add(WaitingState.RESTORED_SUCCESSOR.of(nodes(unheard) + limit)));
+          .ifPresent(limit -> waits.add(WaitingState.RESTORED_SUCCESSOR.of(nodes(unseen) + limit)));
     }
     // A store that fails may be starting, because it has lost its power too.
     limit(context, FOR_STORE)
@@ -196,27 +195,27 @@ public final class Successors {
     return List.copyOf(waits);
   }
 
-  private static Optional<Awaited> ofAddresses(RuleContext context, List<HostPort> unheard) {
+  private static Optional<Awaited> ofAddresses(RuleContext context, List<HostPort> unseen) {
     List<HostPort> running =
-        unheard.stream().filter(a -> occupant(context, a) == Occupant.ETCD).toList();
+        unseen.stream().filter(a -> occupant(context, a) == Occupant.ETCD).toList();
     if (canRunCluster(context, running)) {
       return limit(context, context.spec().healthTimeout())
           .map(limit -> WaitingState.UNMANAGED_SUCCESSOR.of(nodes(running), limit));
     }
     List<HostPort> possible =
-        unheard.stream().filter(a -> occupant(context, a) != Occupant.NOTHING).toList();
-    return limit(context, FOR_SILENT_NODES)
+        unseen.stream().filter(a -> occupant(context, a) != Occupant.NOTHING).toList();
+    return limit(context, FOR_UNREACHABLE_NODES)
         .filter(any -> canRunCluster(context, possible))
         .map(limit -> WaitingState.SILENT_SUCCESSOR.of(nodes(possible) + limit));
   }
 
   /** A node that was heard with an etcd may still have it, also if it is silent now. */
   private static Occupant occupant(RuleContext context, HostPort address) {
-    boolean heard =
+    boolean reachable =
         context.seen().peers().sightings().stream()
             .map(PeerSighting::info)
             .anyMatch(p -> p.gossip().equals(address) && p.etcdRunning());
-    return heard ? Occupant.ETCD : context.seen().peers().signs().at(address);
+    return reachable ? Occupant.ETCD : context.seen().peers().signs().at(address);
   }
 
   /**

@@ -52,9 +52,9 @@ public final class VotersGone {
 
   private static boolean isOrphaned(RuleContext context) {
     return (context.gone().stream().anyMatch(p -> p.data().isIntact()) || areOwnVotersGone(context))
-        && Stream.concat(context.present().stream(), context.silent().stream())
+        && Stream.concat(context.present().stream(), context.unreachable().stream())
             .allMatch(p -> p.data().isAbsent() && !p.etcdRunning())
-        && NoClusterRules.unheard(context).isEmpty();
+        && NoClusterRules.unseen(context).isEmpty();
   }
 
   /** A learner that has restarted has no sightings any more, but it has saved the placements. */

@@ -96,7 +96,7 @@ public final class PeerSettings {
     long now = System.nanoTime();
     answeredNanos.values().removeIf(then -> now - then > ANSWER_LIFETIME.toNanos());
     return gossip.sightings().stream()
-        .filter(peer -> now - peer.heardNanos() < PRESENCE.toNanos())
+        .filter(peer -> now - peer.lastSeenNanos() < PRESENCE.toNanos())
         .map(PeerSighting::info)
         .filter(peer -> peer.clusterToken().equals(self.clusterToken()))
         .toList();

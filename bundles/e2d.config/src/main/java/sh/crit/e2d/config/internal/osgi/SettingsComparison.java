@@ -68,7 +68,7 @@ public final class SettingsComparison implements WarningSource {
     Optional<String> token = gossip.published().map(NodeInfo::clusterToken);
     Map<String, CompletableFuture<Questions.Reply>> replies = new TreeMap<>();
     for (PeerSighting peer : gossip.sightings()) {
-      if (System.nanoTime() - peer.heardNanos() < PRESENCE.toNanos()
+      if (System.nanoTime() - peer.lastSeenNanos() < PRESENCE.toNanos()
           && token.equals(Optional.of(peer.info().clusterToken()))) {
         replies.put(peer.info().name(), questions.ask(peer.info(), TOPIC, "", TIMEOUT));
       }

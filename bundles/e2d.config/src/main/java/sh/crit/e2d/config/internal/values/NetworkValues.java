@@ -109,7 +109,7 @@ final class NetworkValues {
    * The host by which other nodes hear of this one. They get its address, and on Debian a machine's
    * own name leads to 127.0.1.1 there.
    */
-  private String heard() {
+  private String reachable() {
     boolean here = Address.isLoopback(host) || peers.stream().anyMatch(Address::isLoopback);
     if (here || Address.isLiteral(host)) {
       return host;
@@ -143,7 +143,7 @@ final class NetworkValues {
   }
 
   Listener gossip() {
-    return listener(gossip, heard(), values.get(Keys.CA_KEY).isPresent());
+    return listener(gossip, reachable(), values.get(Keys.CA_KEY).isPresent());
   }
 
   Optional<HostPort> page(Key<?> key) {

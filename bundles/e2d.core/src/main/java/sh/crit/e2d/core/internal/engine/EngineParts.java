@@ -49,7 +49,7 @@ public record EngineParts(
     Questions questions,
     VitalsSource vitals,
     OwnerParts owner) {
-  private static final Duration HEARD = Duration.ofSeconds(6);
+  private static final Duration REACHABLE = Duration.ofSeconds(6);
 
   /** Whether the member at this URL answers a read with a quorum. */
   public boolean serves(String clientUrl, Duration deadline) {
@@ -61,8 +61,8 @@ public record EngineParts(
   }
 
   /** The peers that were heard within the last seconds. */
-  public List<NodeInfo> heard() {
-    long lately = scheduler.nanos() - HEARD.toNanos();
-    return CompetingNodes.heardSince(lately, gossip.sightings());
+  public List<NodeInfo> reachable() {
+    long lately = scheduler.nanos() - REACHABLE.toNanos();
+    return CompetingNodes.seenSince(lately, gossip.sightings());
   }
 }

@@ -49,7 +49,7 @@ final class FactLines {
           "peer "
               + peer(sighting.info())
               + " (gossip, "
-              + age(sighting.heardNanos(), nowNanos)
+              + age(sighting.lastSeenNanos(), nowNanos)
               + ")");
     }
     return lines;

@@ -74,7 +74,7 @@ public final class CurrentCluster {
       if (e.code() != ErrorCode.NO_QUORUM && e.code() != ErrorCode.UNREACHABLE) {
         throw e;
       }
-      throw withoutQuorum(e, engine.snapshot().map(s -> silent(s, engine)).orElse(""));
+      throw withoutQuorum(e, engine.snapshot().map(s -> unresponsive(s, engine)).orElse(""));
     }
   }
 
@@ -91,7 +91,7 @@ public final class CurrentCluster {
         .orElse(read);
   }
 
-  private static E2dException withoutQuorum(E2dException cause, String silent) {
+  private static E2dException withoutQuorum(E2dException cause, String unresponsive) {
     return new E2dException(
         cause.code(),
         "order",
@@ -99,7 +99,7 @@ public final class CurrentCluster {
         "refused: the cluster has no quorum ("
             + cause.getMessage()
             + ")"
-            + (silent.isEmpty() ? "" : "; not reachable: " + silent)
+            + (unresponsive.isEmpty() ? "" : "; not reachable: " + unresponsive)
             + "; nothing was changed. Start the missing members, or correct"
             + " the addresses by which nodes find each other; only if the"
             + " majority is permanently lost, use e2d recover",
@@ -107,12 +107,12 @@ public final class CurrentCluster {
   }
 
   /** The members whose nodes are absent from gossip. */
-  private static String silent(EngineState now, Engine engine) {
+  private static String unresponsive(EngineState now, Engine engine) {
     long oldest = now.atNanos() - engine.config().spec().presence().toNanos();
     Set<String> there =
         Stream.concat(
                 Stream.of(engine.config().peerUrl()),
-                CompetingNodes.heardSince(oldest, now.seen().peers().sightings()).stream()
+                CompetingNodes.seenSince(oldest, now.seen().peers().sightings()).stream()
                     .map(NodeInfo::peerUrl))
             .collect(Collectors.toSet());
     List<Member> known = now.seen().etcd().data().value().map(d -> d.members()).orElse(List.of());

@@ -96,7 +96,7 @@ public final class ClusterNodes implements Nodes {
   private CompletableFuture<NodeHealthView> askHealth(KnownNodes.Node node) {
     if (node.peer().isEmpty()) {
       return CompletableFuture.completedFuture(
-          NodeHealthView.silent(node.name(), "has been unreachable since this node started"));
+          NodeHealthView.unresponsive(node.name(), "has been unreachable since this node started"));
     }
     return questions
         .ask(node.peer().get(), HEALTH, "", HEALTH_TIMEOUT)
@@ -107,11 +107,11 @@ public final class ClusterNodes implements Nodes {
     if (reply.outcome() == Outcome.ANSWERED) {
       return parse(reply.text())
           .map(health -> NodeHealthView.of(node.name(), health))
-          .orElseGet(() -> NodeHealthView.silent(node.name(), "gave an unreadable answer"));
+          .orElseGet(() -> NodeHealthView.unresponsive(node.name(), "gave an unreadable answer"));
     }
     boolean gone = reply.outcome() == Outcome.SILENT && !node.silent().isZero();
     String since = gone ? "; last seen " + HumanText.duration(node.silent()) + " ago" : "";
-    return NodeHealthView.silent(node.name(), reply.text() + since);
+    return NodeHealthView.unresponsive(node.name(), reply.text() + since);
   }
 
   /** Parses a node's health. Empty when the text is something else or incomplete. */

@@ -178,7 +178,8 @@ final class CoreAssembly implements AutoCloseable {
   /** Addresses of this node and of all nodes heard. */
   private List<HostPort> addresses() {
     return Stream.concat(
-            Stream.of(engine.config().gossip()), services.heard().stream().map(NodeInfo::gossip))
+            Stream.of(engine.config().gossip()),
+            services.reachable().stream().map(NodeInfo::gossip))
         .toList();
   }
 
@@ -189,7 +190,7 @@ final class CoreAssembly implements AutoCloseable {
             .flatMap(Engine::snapshot)
             .map(at -> Brain.gone(engine.config().spec(), at.seen(), at.atNanos()))
             .orElse(List.of());
-    return services.heard().stream().filter(node -> !gone.contains(node)).toList();
+    return services.reachable().stream().filter(node -> !gone.contains(node)).toList();
   }
 
   private void checkFiles() {

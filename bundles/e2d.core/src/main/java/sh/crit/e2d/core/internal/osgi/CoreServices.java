@@ -51,9 +51,9 @@ record CoreServices(
     VitalsSource vitals) {
 
   /** The other nodes, with those that are silent now at the end. */
-  List<NodeInfo> heard() {
+  List<NodeInfo> reachable() {
     return gossip.sightings().stream()
-        .sorted(Comparator.comparingLong(PeerSighting::heardNanos).reversed())
+        .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())
         .map(PeerSighting::info)
         .toList();
   }

@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 /** Words the problems of discovery that need the operator. */
 final class DiscoveryWarnings {
   /** Nodes that are started together have heard each other by then. */
-  private static final long UNHEARD_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long UNSEEN_NANOS = Duration.ofSeconds(30).toNanos();
 
   private static final Set<String> STATIC_TYPES = Set.of(STATIC, "file");
 
@@ -30,14 +30,14 @@ final class DiscoveryWarnings {
    * @param told the addresses that nodes announce, that of this node first
    */
   static List<String> of(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> heard) {
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
     String type = now.selection().type();
     ProviderBackoff backoff = now.backoff();
     return backoff
         .lasting(nanos)
         .map(time -> failing(type, time, backoff.failure()))
         .or(() -> nothingFound(now))
-        .or(() -> nobodyHeard(now, nanos, told, heard))
+        .or(() -> nobodyReachable(now, nanos, told, reachable))
         .stream()
         .toList();
   }
@@ -58,18 +58,18 @@ final class DiscoveryWarnings {
   }
 
   /** Nodes that all have new addresses do not find each other at the old ones. */
-  private static Optional<String> nobodyHeard(
-      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> heard) {
+  private static Optional<String> nobodyReachable(
+      ProviderState now, long nanos, List<HostPort> told, List<PeerSighting> reachable) {
     List<HostPort> own = told.stream().limit(1).toList();
     String others =
         now.found().orElse(List.of()).stream()
             .filter(address -> !own.contains(address))
             .map(HostPort::toString)
             .collect(Collectors.joining(", "));
-    long before = nanos - UNHEARD_NANOS;
+    long before = nanos - UNSEEN_NANOS;
     boolean alone =
         now.sinceNanos() - before < 0
-            && heard.stream().allMatch(other -> other.heardNanos() - before < 0);
+            && reachable.stream().allMatch(other -> other.lastSeenNanos() - before < 0);
     return alone && !own.isEmpty() && !others.isEmpty()
         ? Optional.of(
             "discovery: no node answers at "

@@ -17,7 +17,9 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 
 /** The known nodes: the members of the cluster, and all others heard lately. */
 final class KnownNodes {
-  /** Peers are heard every second. One that has been silent for this long may be gone for good. */
+  /**
+   * Peers are reachable every second. One that has been silent for this long may be gone for good.
+   */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
   private final NodeStatusView status;
@@ -59,12 +61,12 @@ final class KnownNodes {
   /** The other nodes by name. */
   List<Node> others() {
     List<PeerSighting> peers = sightings.stream().filter(this::isRelevant).toList();
-    Stream<Node> unheard =
+    Stream<Node> unseen =
         status.members().stream()
             .filter(member -> !isSelf(member))
             .filter(member -> peers.stream().noneMatch(peer -> isOf(member, peer.info())))
-            .map(KnownNodes::unheard);
-    return Stream.concat(peers.stream().map(this::heard), unheard)
+            .map(KnownNodes::unseen);
+    return Stream.concat(peers.stream().map(this::reachable), unseen)
         .sorted(Comparator.comparing(Node::name))
         .toList();
   }
@@ -102,7 +104,7 @@ final class KnownNodes {
     return names.stream().distinct().collect(Collectors.joining(", "));
   }
 
-  /** A silent node counts as long as it is a member, or while the members are unknown. */
+  /** An unreachable node counts as long as it is a member, or while the members are unknown. */
   private boolean isRelevant(PeerSighting sighting) {
     if (silence(sighting).isZero()) {
       return true;
@@ -112,16 +114,16 @@ final class KnownNodes {
         sightings.stream()
             .anyMatch(other ->
                 other.info().name().equals(info.name())
-                    && other.heardNanos() - sighting.heardNanos() > 0);
+                    && other.lastSeenNanos() - sighting.lastSeenNanos() > 0);
     return !replaced && (isMember(info) || status.members().isEmpty());
   }
 
   private Duration silence(PeerSighting sighting) {
-    Duration silence = Duration.ofNanos(now - sighting.heardNanos());
+    Duration silence = Duration.ofNanos(now - sighting.lastSeenNanos());
     return silence.compareTo(SILENCE_LIMIT) > 0 ? silence : Duration.ZERO;
   }
 
-  private Node heard(PeerSighting sighting) {
+  private Node reachable(PeerSighting sighting) {
     NodeInfo info = sighting.info();
     return new Node(info.name(), false, isMember(info), Optional.of(info), silence(sighting));
   }
@@ -130,7 +132,7 @@ final class KnownNodes {
     return status.members().stream().anyMatch(member -> isOf(member, info));
   }
 
-  private static Node unheard(MemberView member) {
+  private static Node unseen(MemberView member) {
     String name = member.name().isEmpty() ? member.peerUrl() : member.name();
     return new Node(name, false, true, Optional.empty(), Duration.ZERO);
   }

@@ -32,7 +32,7 @@ public record NodeHealthView(
   }
 
   /** A node without an answer. */
-  public static NodeHealthView silent(String node, String problem) {
+  public static NodeHealthView unresponsive(String node, String problem) {
     return new NodeHealthView(node, false, problem, List.of(), "", Assessment.NONE);
   }
 }

@@ -49,7 +49,7 @@ final class ProviderDiscovery implements Discovery {
   private final AtomicReference<ProviderState> current;
   private final Runnable news;
   private final Supplier<List<HostPort>> told;
-  private final Supplier<List<PeerSighting>> heard;
+  private final Supplier<List<PeerSighting>> reachable;
   private final ProviderPlatform platform;
   private Watching watching = () -> {};
 
@@ -103,12 +103,12 @@ final class ProviderDiscovery implements Discovery {
       DoubleSupplier chance,
       Runnable news,
       Supplier<List<HostPort>> told,
-      Supplier<List<PeerSighting>> heard) {
+      Supplier<List<PeerSighting>> reachable) {
     this.nanos = nanos;
     this.chance = chance;
     this.news = news;
     this.told = told;
-    this.heard = heard;
+    this.reachable = reachable;
     this.current = new AtomicReference<>(begin(new Selection(STATIC, Map.of(), 1)));
     this.platform = new ProviderPlatform(this::selected, nanos, chance, told);
   }
@@ -262,7 +262,7 @@ final class ProviderDiscovery implements Discovery {
       boolean overdue = nanos.getAsLong() - now.sinceNanos() >= REGISTRATION.toNanos();
       return overdue ? List.of(missing(type)) : List.of();
     }
-    return DiscoveryWarnings.of(now, nanos.getAsLong(), told.get(), heard.get());
+    return DiscoveryWarnings.of(now, nanos.getAsLong(), told.get(), reachable.get());
   }
 
   private String missing(String type) {

@@ -129,15 +129,15 @@ final class RollingRestart {
     if (reply.outcome() == Outcome.ANSWERED) {
       return reply.text().lines().toList();
     }
-    boolean silent = reply.outcome() == Outcome.SILENT;
+    boolean unresponsive = reply.outcome() == Outcome.SILENT;
     throw new E2dException(
-        silent ? ErrorCode.UNREACHABLE : ErrorCode.PRECONDITION_FAILED,
+        unresponsive ? ErrorCode.UNREACHABLE : ErrorCode.PRECONDITION_FAILED,
         "nodes.restart",
         node.name(),
         node.name()
             + " "
             + reply.text()
-            + (silent ? "; e2d health " + node.name() + " shows its state" : ""));
+            + (unresponsive ? "; e2d health " + node.name() + " shows its state" : ""));
   }
 
   private static Reply await(Future<Reply> reply, KnownNodes.Node node) throws E2dException {

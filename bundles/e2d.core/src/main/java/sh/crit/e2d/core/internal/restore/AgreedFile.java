@@ -40,16 +40,20 @@ final class AgreedFile implements AutoCloseable {
 
   private final Path file;
   private final Questions questions;
-  private final Supplier<List<NodeInfo>> heard;
+  private final Supplier<List<NodeInfo>> reachable;
   private final Gossip.Subscription answering;
   private volatile byte[] offered = {};
 
   AgreedFile(
-      String topic, Asker asker, Path file, Questions questions, Supplier<List<NodeInfo>> heard) {
+      String topic,
+      Asker asker,
+      Path file,
+      Questions questions,
+      Supplier<List<NodeInfo>> reachable) {
     this.topic = topic;
     this.file = file;
     this.questions = questions;
-    this.heard = heard;
+    this.reachable = reachable;
     this.answering = questions.answerWithBytes(topic, asker, (from, text) -> piece(text));
   }
 
@@ -83,7 +87,7 @@ final class AgreedFile implements AutoCloseable {
         Optional.of(offered)
             .filter(own -> hasHash(own, hash))
             .or(() ->
-                heard.get().stream()
+                reachable.get().stream()
                     .map(node -> download(node, hash))
                     .filter(got -> hasHash(got, hash))
                     .findFirst())

@@ -54,10 +54,10 @@ final class FormerVersion implements AutoCloseable {
     Optional<String> read =
         own.map(BackupState::store).filter(store -> here.isPresent() && !store.isEmpty());
     List<CompletableFuture<Reply>> asked =
-        peers.heard().get().stream()
+        peers.reachable().get().stream()
             .filter(node -> ballot.includes(node.peerUrl()) && mayHold(node.backup()))
             .filter(node -> read.isEmpty() || !read.equals(node.backup().map(BackupState::store)))
-            // A restarted node is heard twice for a while, and its present process comes first.
+            // A restarted node is reachable twice for a while, and its present process comes first.
             .collect(Collectors.toMap(NodeInfo::peerUrl, node -> node, (first, later) -> first))
             .values()
             .stream()

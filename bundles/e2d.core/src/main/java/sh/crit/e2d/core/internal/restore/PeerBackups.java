@@ -56,16 +56,16 @@ final class PeerBackups {
   private static final int ATTEMPTS = 3;
 
   private final Questions questions;
-  private final Supplier<List<NodeInfo>> heard;
+  private final Supplier<List<NodeInfo>> reachable;
 
   private record Holder(NodeInfo node, Description database) {}
 
   /**
-   * @param heard all other nodes, including those that are silent now
+   * @param reachable all other nodes, including those that are silent now
    */
-  PeerBackups(Questions questions, Supplier<List<NodeInfo>> heard) {
+  PeerBackups(Questions questions, Supplier<List<NodeInfo>> reachable) {
     this.questions = questions;
-    this.heard = heard;
+    this.reachable = reachable;
   }
 
   /**
@@ -118,20 +118,20 @@ final class PeerBackups {
   private Holder find(String backup, E2dException own, Predicate<Description> fits)
       throws E2dException {
     Map<Boolean, List<NodeInfo>> byOffer =
-        heard.get().stream()
+        reachable.get().stream()
             .collect(Collectors.partitioningBy(node -> announced(node, backup).isPresent()));
     List<String> refusals = new ArrayList<>();
-    List<String> silent = new ArrayList<>();
+    List<String> unresponsive = new ArrayList<>();
     for (List<NodeInfo> nodes : List.of(byOffer.get(true), byOffer.get(false))) {
-      Optional<Holder> holder = ask(backup, nodes, fits, refusals, silent);
+      Optional<Holder> holder = ask(backup, nodes, fits, refusals, unresponsive);
       if (holder.isPresent()) {
         return holder.get();
       }
     }
-    // If the own store does not have the backup, a silent node may still have it in its own
+    // If the own store does not have the backup, an unreachable node may still have it in its own
     // store.
-    if (own.code() == ErrorCode.NOT_FOUND && !silent.isEmpty()) {
-      String names = String.join(", ", silent);
+    if (own.code() == ErrorCode.NOT_FOUND && !unresponsive.isEmpty()) {
+      String names = String.join(", ", unresponsive);
       throw failure(ErrorCode.UNREACHABLE, backup, names + " is unreachable");
     }
     throw notFound(backup, own, refusals);
@@ -142,7 +142,7 @@ final class PeerBackups {
       List<NodeInfo> nodes,
       Predicate<Description> fits,
       List<String> refusals,
-      List<String> silent)
+      List<String> unresponsive)
       throws E2dException {
     Map<NodeInfo, CompletableFuture<Reply>> replies = new LinkedHashMap<>();
     for (NodeInfo node : nodes) {
@@ -172,7 +172,7 @@ final class PeerBackups {
       } else if (reply.outcome() == Outcome.REFUSED) {
         refusals.add(node.name() + " " + reply.text());
       } else if (reply.outcome() == Outcome.SILENT) {
-        silent.add(node.name());
+        unresponsive.add(node.name());
       }
     }
     if (busy.isPresent()) {
@@ -183,7 +183,7 @@ final class PeerBackups {
 
   /** What other nodes say of a backup. They announce it only until their etcd runs. */
   Optional<BackupState.Offer> announced(String backup) {
-    return heard.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
+    return reachable.get().stream().flatMap(node -> announced(node, backup).stream()).findFirst();
   }
 
   private static Optional<BackupState.Offer> announced(NodeInfo node, String backup) {

@@ -121,7 +121,7 @@ final class RestoreSurvey implements AutoCloseable {
     return seen.get().stream()
         .flatMap(s -> s.peers().sightings().stream())
         .filter(sighting -> sighting.info().instance().equals(node.instance()))
-        .anyMatch(sighting -> nanos.getAsLong() - sighting.heardNanos() < QUICK.toNanos());
+        .anyMatch(sighting -> nanos.getAsLong() - sighting.lastSeenNanos() < QUICK.toNanos());
   }
 
   /** Asks the nodes for the revisions that they have seen. */

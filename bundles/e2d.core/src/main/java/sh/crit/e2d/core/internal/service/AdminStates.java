@@ -27,7 +27,7 @@ final class AdminStates {
     this.seen = snapshot.seen();
     List<PeerSighting> fresh =
         seen.peers().sightings().stream()
-            .filter(s -> snapshot.atNanos() - s.heardNanos() <= presenceNanos)
+            .filter(s -> snapshot.atNanos() - s.lastSeenNanos() <= presenceNanos)
             .filter(s -> !s.info().gossip().equals(seen.self().gossip()))
             .toList();
     this.peers =
@@ -40,7 +40,7 @@ final class AdminStates {
   /** If a node was restarted, only its newest instance counts. */
   private static boolean succeeds(PeerSighting other, PeerSighting than) {
     return other.info().gossip().equals(than.info().gossip())
-        && other.heardNanos() > than.heardNanos();
+        && other.lastSeenNanos() > than.lastSeenNanos();
   }
 
   /**

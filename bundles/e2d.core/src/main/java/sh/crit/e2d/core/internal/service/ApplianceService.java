@@ -159,14 +159,14 @@ public final class ApplianceService implements ClusterManager {
             && parts.scheduler().nanos() - etcd.sinceNanos() < RESTARTING.toNanos();
     if (restarts
         || RequestedRestart.isRunning(snapshot)
-        || !MemberReport.isMajoritySilent(listed)) {
+        || !MemberReport.isMajorityUnreachable(listed)) {
       return diagnosed(snapshot, listed, false);
     }
     return Inquiry.start(
             RECHECK_DEADLINE, time -> parts.cluster().read(Endpoints.of(snapshot.seen()), time))
         .join()
         .map(now -> members.of(now, status.adminStates(snapshot)::of))
-        .map(again -> diagnosed(snapshot, again, MemberReport.isMajoritySilent(again)))
+        .map(again -> diagnosed(snapshot, again, MemberReport.isMajorityUnreachable(again)))
         .orElseGet(() -> diagnosed(snapshot, listed, false));
   }
 

@@ -84,14 +84,14 @@ public final class MemberReport {
    * Whether a quorum of several voters would include some that did not answer. Members that have
    * not started yet are not asked, and do not count as silent.
    */
-  static boolean isMajoritySilent(List<MemberView> members) {
+  static boolean isMajorityUnreachable(List<MemberView> members) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    long silent =
+    long unresponsive =
         voters.stream()
             .filter(m -> !m.answers() && m.status() != MemberView.Status.UNSTARTED)
             .count();
-    return voters.size() > 1 && voters.size() - silent < ClusterSpec.quorum(voters.size());
+    return voters.size() > 1 && voters.size() - unresponsive < ClusterSpec.quorum(voters.size());
   }
 
   private CompletableFuture<MemberView> ask(Member member, long leaderId, Optional<Stance> stance) {
@@ -147,16 +147,16 @@ public final class MemberReport {
       List<MemberView> members, boolean cutOff, boolean standby) {
     List<MemberView> voters =
         members.stream().filter(m -> m.role() != MemberView.Role.LEARNER).toList();
-    List<MemberView> silent =
+    List<MemberView> unresponsive =
         voters.stream()
             .filter(m -> !m.answers() && m.status() != MemberView.Status.UNKNOWN)
             .toList();
-    long answering = (long) voters.size() - silent.size();
-    return silent.isEmpty()
+    long answering = (long) voters.size() - unresponsive.size();
+    return unresponsive.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "not answering: "
-                + silent.stream()
+                + unresponsive.stream()
                     .map(m ->
                         (m.name().isEmpty() ? "a new member" : m.name()) + " (" + m.peerUrl() + ")")
                     .collect(Collectors.joining(", "))

@@ -222,7 +222,7 @@ final class StatusReport {
     List<String> names = new ArrayList<>();
     names.add(snapshot.seen().self().name());
     snapshot.seen().peers().sightings().stream()
-        .filter(s -> s.heardNanos() >= oldest)
+        .filter(s -> s.lastSeenNanos() >= oldest)
         .map(s -> s.info().name())
         .sorted()
         .forEach(names::add);
@@ -248,7 +248,7 @@ final class StatusReport {
                 snapshot.seen().cluster().value().flatMap(this::reducedTolerance)),
             WarningCode.MEMBER_UNREACHABLE.all(
                 MemberReport.unreachable(members, cutOff, standby.getAsBoolean())),
-            WarningCode.NODE_SILENT.all(SilentNodes.warnings(snapshot, members)),
+            WarningCode.NODE_SILENT.all(UnreachableNodes.warnings(snapshot, members)),
             WarningCode.ZONE_IMBALANCE.all(
                 Brain.crowdedZone(engine.config().spec(), snapshot.seen(), snapshot.atNanos())),
             WarningCode.DATA_REPAIRED.all(healedData(engine.explanations(Integer.MAX_VALUE), now)),

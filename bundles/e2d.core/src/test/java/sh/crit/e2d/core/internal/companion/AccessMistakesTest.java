@@ -26,7 +26,7 @@ class AccessMistakesTest {
   }
 
   @Test
-  void aSilentMemberIsNoMistake() {
+  void anUnreachableMemberIsNoMistake() {
     assertEquals(Optional.empty(), AccessMistakes.of(failure("no answer in time")));
   }
 

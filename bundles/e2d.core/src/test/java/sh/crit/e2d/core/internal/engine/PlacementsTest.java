@@ -35,19 +35,19 @@ class PlacementsTest {
   }
 
   @Test
-  void aNodeIsForgottenUntilItIsHeardAgain() throws E2dException {
-    bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
-    bench.heard("n3", 3, Duration.ofMinutes(1), false, DataDescriptor.absent());
+  void aNodeIsForgottenUntilItIsSeenAgain() throws E2dException {
+    bench.reachable("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
+    bench.reachable("n3", 3, Duration.ofMinutes(1), false, DataDescriptor.absent());
     bench.operation(Operation.Kind.FORGET, "");
     assertEquals(List.of(new Placement("i2", 0, "", true)), bench.observed().state().placements());
 
-    bench.heard("n2", 2, Duration.ZERO, true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ZERO, true, Observations.intact(false));
     assertEquals(List.of(), bench.observed().state().placements());
   }
 
   @Test
   void anUnknownMachineIdGivesUpNothing() {
-    bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
     String refusal =
         assertThrows(E2dException.class, () -> bench.operation(Operation.Kind.FORGET, "i-9"))
             .getMessage();
@@ -56,8 +56,8 @@ class PlacementsTest {
 
   @Test
   void nobodyIsForgottenBesideASurvivor() {
-    bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
-    bench.heard("n3", 3, Duration.ZERO, false, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
+    bench.reachable("n3", 3, Duration.ZERO, false, Observations.intact(false));
 
     String refusal =
         assertThrows(E2dException.class, () -> bench.operation(Operation.Kind.FORGET, ""))
@@ -67,8 +67,8 @@ class PlacementsTest {
 
   @Test
   void replacedMachinesGetNoShareOfADeadline() {
-    bench.heard("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
-    bench.heard("n3", 3, Duration.ZERO, true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofMinutes(1), true, Observations.intact(false));
+    bench.reachable("n3", 3, Duration.ZERO, true, Observations.intact(false));
     List<String> living = List.of("http://10.0.0.3:2379");
     Member member = new Member(3, "n3", List.of("http://10.0.0.3:2380"), living, false);
 

@@ -30,7 +30,7 @@ class OneAtATimeTest {
 
   OneAtATimeTest() {
     bench.onDisk = Observations.intact(false);
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
     bench.state = bench.state.withName("n1");
     bench.etcds.reading = Optional.of(cluster(voter(1), voter(2), voter(3)));
     bench.etcds.answering = Set.of(1L, 2L, 3L);

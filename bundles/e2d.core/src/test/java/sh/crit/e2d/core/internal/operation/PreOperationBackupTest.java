@@ -29,7 +29,7 @@ class PreOperationBackupTest {
   PreOperationBackupTest() {
     bench.preChangeBackup.configured = true;
     bench.onDisk = Observations.intact(false);
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
     bench.etcds.reading = Optional.of(cluster(voter(2), voter(1), voter(3)));
     bench.etcds.answering = Set.of(1L, 2L, 3L);
   }

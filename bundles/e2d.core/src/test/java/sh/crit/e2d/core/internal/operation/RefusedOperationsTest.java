@@ -26,7 +26,7 @@ class RefusedOperationsTest {
 
   RefusedOperationsTest() {
     bench.onDisk = Observations.intact(false);
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
   }
 
   private void runs(ClusterReading reading) {
@@ -77,11 +77,11 @@ class RefusedOperationsTest {
     runs(cluster(voter(2), voter(1), voter(3)));
     bench.onDisk = DataDescriptor.absent();
     bench.sightings.clear();
-    bench.heard("n1", 4, Duration.ofMinutes(3), true, held(1));
+    bench.reachable("n1", 4, Duration.ofMinutes(3), true, held(1));
     assertRefused(Kind.LEAVE, "", "runs on another node: node n1 at 10.0.0.4:7980 has its data");
 
     bench.sightings.clear();
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, held(2));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, held(2));
     bench.etcds.answering = Set.of(1L, 2L, 3L);
     assertRefused(Kind.LEAVE, "", "runs on another node: the member answers");
   }
@@ -97,7 +97,7 @@ class RefusedOperationsTest {
     bench.onDisk = DataDescriptor.absent();
     bench.etcds.answering = Set.of(2L, 3L);
     bench.sightings.clear();
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, held(2));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, held(2));
 
     bench.operation(Kind.LEAVE, "");
 
@@ -109,8 +109,8 @@ class RefusedOperationsTest {
   void onlyOneNodeLeavesAtATime() throws Exception {
     runs(cluster(voter(2), voter(1), voter(3)));
     bench.sightings.clear();
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, held(2));
-    bench.heard("n3", 3, Duration.ofSeconds(1), true, held(3), Optional.of(Stance.LEFT));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, held(2));
+    bench.reachable("n3", 3, Duration.ofSeconds(1), true, held(3), Optional.of(Stance.LEFT));
 
     String why = "node n3 is leaving; wait until it has left";
     assertRefused(Kind.LEAVE, "", why);

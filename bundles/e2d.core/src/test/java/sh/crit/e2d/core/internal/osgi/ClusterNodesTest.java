@@ -45,8 +45,8 @@ class ClusterNodesTest {
     }
   }
 
-  private void heard(String name, int node, Duration ago) {
-    bench.heard(name, node, ago, true, DataDescriptor.absent());
+  private void reachable(String name, int node, Duration ago) {
+    bench.reachable(name, node, ago, true, DataDescriptor.absent());
   }
 
   private void replies(String name, Questions.Outcome outcome, String text) {
@@ -60,8 +60,8 @@ class ClusterNodesTest {
 
   @Test
   void listsAllNodesWithThisOneFirst() {
-    heard("n3", 3, Duration.ofMinutes(2));
-    heard("n2", 2, Duration.ofSeconds(1));
+    reachable("n3", 3, Duration.ofMinutes(2));
+    reachable("n2", 2, Duration.ofSeconds(1));
     replies("n2", Questions.Outcome.ANSWERED, FINE);
     replies("n3", Questions.Outcome.SILENT, "cannot be reached");
 
@@ -72,21 +72,23 @@ class ClusterNodesTest {
     assertEquals("", all.get(0).problem());
     assertTrue(all.get(1).healthy());
     assertEquals("y", all.get(1).checks().get(0).detail());
-    assertEquals(NodeHealthView.silent("n3", "cannot be reached; last seen 2 min ago"), all.get(2));
+    assertEquals(
+        NodeHealthView.unresponsive("n3", "cannot be reached; last seen 2 min ago"), all.get(2));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "null", "[]", "{}", "{\"healthy\":true,\"checks\":[{}]}", "{"})
   void reportsAnUnreadableAnswer(String text) throws E2dException {
-    heard("n2", 2, Duration.ofSeconds(1));
+    reachable("n2", 2, Duration.ofSeconds(1));
     replies("n2", Questions.Outcome.ANSWERED, text);
 
-    assertEquals(NodeHealthView.silent("n2", "gave an unreadable answer"), nodes().health("n2"));
+    assertEquals(
+        NodeHealthView.unresponsive("n2", "gave an unreadable answer"), nodes().health("n2"));
   }
 
   @Test
   void healthSurvivesItsTransfer() throws E2dException {
-    heard("n2", 2, Duration.ofSeconds(1));
+    reachable("n2", 2, Duration.ofSeconds(1));
     replies("n2", Questions.Outcome.ANSWERED, nodes().ownHealth());
 
     assertEquals(nodes().health("n1").checks(), nodes().health("n2").checks());
@@ -94,8 +96,8 @@ class ClusterNodesTest {
 
   @Test
   void refusesUnknownAndAmbiguousNames() {
-    heard("n2", 2, Duration.ofSeconds(1));
-    heard("n2", 4, Duration.ofSeconds(1));
+    reachable("n2", 2, Duration.ofSeconds(1));
+    reachable("n2", 4, Duration.ofSeconds(1));
 
     E2dException nobody = assertThrows(E2dException.class, () -> nodes().health("n9"));
     assertEquals(ErrorCode.NOT_FOUND, nobody.code());

@@ -18,8 +18,8 @@ import sh.crit.e2d.internal.notice.WarningCode;
 class KnownNodesTest {
   private final OperationBench bench = new OperationBench();
 
-  private void heard(String name, int node, Duration ago) {
-    bench.heard(name, node, ago, true, DataDescriptor.absent());
+  private void reachable(String name, int node, Duration ago) {
+    bench.reachable(name, node, ago, true, DataDescriptor.absent());
   }
 
   static MemberView member(String name, int node) {
@@ -79,8 +79,8 @@ class KnownNodesTest {
   }
 
   @Test
-  void knowsAMemberThatWasNeverHeard() {
-    heard("n2", 2, Duration.ofSeconds(1));
+  void knowsAMemberThatWasNeverSeen() {
+    reachable("n2", 2, Duration.ofSeconds(1));
 
     assertEquals(
         List.of("http://10.0.0.4:2380", "n2", "n3"),
@@ -88,9 +88,9 @@ class KnownNodesTest {
   }
 
   @Test
-  void forgetsASilentNodeThatIsNotAMember() {
-    heard("n2", 2, Duration.ofMinutes(2));
-    heard("n3", 3, Duration.ofMinutes(2));
+  void forgetsAnUnreachableNodeThatIsNotAMember() {
+    reachable("n2", 2, Duration.ofMinutes(2));
+    reachable("n3", 3, Duration.ofMinutes(2));
 
     assertEquals(List.of("n2"), others(member("n1", 1), member("n2", 2)));
     assertEquals(List.of("n2", "n3"), others(), "the members are unknown");
@@ -98,8 +98,8 @@ class KnownNodesTest {
 
   @Test
   void nodeWithANewAddressIsOneNode() {
-    heard("n2", 2, Duration.ofMinutes(2));
-    heard("n2", 5, Duration.ofSeconds(1));
+    reachable("n2", 2, Duration.ofMinutes(2));
+    reachable("n2", 5, Duration.ofSeconds(1));
 
     assertEquals(List.of("n2"), others(member("n1", 1), member("n2", 2)));
     assertEquals(List.of("n2"), others());

@@ -56,15 +56,15 @@ class ProviderHandleTest {
   }
 
   private static void awaitDeafly(CountDownLatch latch) {
-    boolean heard = false;
+    boolean reachable = false;
     while (latch.getCount() > 0) {
       try {
         latch.await();
       } catch (InterruptedException e) {
-        heard = true;
+        reachable = true;
       }
     }
-    if (heard) {
+    if (reachable) {
       Thread.currentThread().interrupt();
     }
   }

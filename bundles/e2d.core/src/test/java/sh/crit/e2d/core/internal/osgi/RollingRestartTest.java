@@ -80,14 +80,14 @@ class RollingRestartTest {
         () -> health);
   }
 
-  private void heard(String name, int node, Duration ago) {
-    bench.heard(name, node, ago, true, DataDescriptor.absent());
+  private void reachable(String name, int node, Duration ago) {
+    bench.reachable(name, node, ago, true, DataDescriptor.absent());
   }
 
   @BeforeEach
   void everybodyIsThere() {
-    heard("n2", 2, Duration.ofSeconds(1));
-    heard("n3", 3, Duration.ofSeconds(1));
+    reachable("n2", 2, Duration.ofSeconds(1));
+    reachable("n3", 3, Duration.ofSeconds(1));
     replies.put("n2", Questions.Reply.of(Questions.Outcome.ANSWERED, "done\nthere"));
     replies.put("n3", Questions.Reply.of(Questions.Outcome.ANSWERED, "done"));
   }
@@ -120,8 +120,8 @@ class RollingRestartTest {
 
   @Test
   void refusesToStartIfAMemberIsUnreachable() {
-    health.add(NodeHealthView.silent("n9", "is no member"));
-    health.add(NodeHealthView.silent("n3", "cannot be reached"));
+    health.add(NodeHealthView.unresponsive("n9", "is no member"));
+    health.add(NodeHealthView.unresponsive("n3", "cannot be reached"));
 
     E2dException failure = assertThrows(E2dException.class, () -> nodes().all(progress::add));
 

@@ -337,14 +337,14 @@ class PeerBackupsTest {
 
   /** Its etcd runs, so it announces no backup, but it may be the only node that has this one. */
   @Test
-  void backupOfASilentNodeIsNotMissing() {
+  void backupOfAnUnreachableNodeIsNotMissing() {
     onTheWay = r -> Reply.of(Outcome.SILENT, "is unreachable");
 
     assertEquals(ErrorCode.UNREACHABLE, refused("b2").code());
   }
 
   @Test
-  void reportsADamagedBackupEvenIfOthersAreSilent() {
+  void reportsADamagedBackupEvenIfOthersAreUnresponsive() {
     onTheWay = r -> Reply.of(Outcome.SILENT, "is unreachable");
     E2dException damaged = new E2dException(ErrorCode.SNAPSHOT_DAMAGED, "test", "b1", "cut off");
 

@@ -51,7 +51,7 @@ class RestoreReadinessTest {
   }
 
   private void require(long bytes) throws E2dException {
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = List.of(bench.sightings.get(0).info());
     RestoreReadiness.Probe lacking =
         backup -> {

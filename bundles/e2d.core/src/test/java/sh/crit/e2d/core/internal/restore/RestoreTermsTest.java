@@ -95,7 +95,7 @@ class RestoreTermsTest {
     n3.basis = new Backups.Basis(7, Optional.of(NOW.minusSeconds(84)), leases(20_000), 2);
     Ballot ballot = n1.restorer.withTerms(proposal());
     assertEquals(ballot, n2.restorer.withTerms(ballot));
-    nodes.forEach(node -> node.silent = true);
+    nodes.forEach(node -> node.unresponsive = true);
 
     for (Node node : List.of(n1, n2)) {
       node.restorer.prepare(ballot, node.initialMember.name());
@@ -155,8 +155,8 @@ class RestoreTermsTest {
   }
 
   @Test
-  void nothingIsDecidedWhileAnInitialMemberIsSilent() {
-    n3.silent = true;
+  void nothingIsDecidedWhileAnInitialMemberIsUnreachable() {
+    n3.unresponsive = true;
 
     assertEquals(
         ErrorCode.REFUSED_FOR_NOW,
@@ -208,7 +208,7 @@ class RestoreTermsTest {
     Basis basis = new Basis(7, Optional.of(NOW), KnownLeases.NONE, 0);
     long highest;
     boolean starting;
-    boolean silent;
+    boolean unresponsive;
     boolean formerUsers;
     Order order;
 
@@ -269,8 +269,8 @@ class RestoreTermsTest {
     }
 
     private Reply reply(String topic, String text) {
-      if (silent || starting) {
-        return Reply.of(silent ? Outcome.SILENT : Outcome.UNKNOWN, "does not answer");
+      if (unresponsive || starting) {
+        return Reply.of(unresponsive ? Outcome.SILENT : Outcome.UNKNOWN, "does not answer");
       }
       try {
         return bytes.containsKey(topic)

@@ -62,7 +62,7 @@ class StoreRestorerTest {
   private final Map<String, Reply> replies = new HashMap<>();
   private final Map<String, Questions.Responder> answers = new HashMap<>();
   private final List<EtcdRestore.Order> orders = new ArrayList<>();
-  private final List<NodeInfo> heard = new ArrayList<>();
+  private final List<NodeInfo> reachable = new ArrayList<>();
   private int downloads;
   private boolean everything;
   private boolean supported = true;
@@ -83,7 +83,8 @@ class StoreRestorerTest {
 
   private StoreRestorer restorer(NodeFiles home, Optional<Backups> backups) {
     StoreRestorer.Peers nobody =
-        new StoreRestorer.Peers(new Table(), Asker.CLUSTER, () -> heard, Optional::empty, () -> 0);
+        new StoreRestorer.Peers(
+            new Table(), Asker.CLUSTER, () -> reachable, Optional::empty, () -> 0);
     return new StoreRestorer(
         home,
         () -> backups,
@@ -208,14 +209,14 @@ class StoreRestorerTest {
 
   @Test
   void theEtcdOfAnotherNodeMayBeTooOld() throws Exception {
-    heard.add(PeerBackupsTest.node(initialMember(2), Optional.empty(), Optional.empty()));
+    reachable.add(PeerBackupsTest.node(initialMember(2), Optional.empty(), Optional.empty()));
     StoreRestorer restorer = restorer();
     restorer.prove("b1");
     replies.put("storage-version", Reply.of(Outcome.UNKNOWN, "is of a former version"));
-    restorer.requireReady(heard, "b1");
+    restorer.requireReady(reachable, "b1");
     replies.put("storage-version", Reply.of(Outcome.REFUSED, "needs 3.7.0"));
 
-    E2dException e = assertThrows(E2dException.class, () -> restorer.requireReady(heard, "b1"));
+    E2dException e = assertThrows(E2dException.class, () -> restorer.requireReady(reachable, "b1"));
 
     assertTrue(e.getMessage().endsWith("nothing was changed: n2 needs 3.7.0"), e.getMessage());
   }
@@ -231,8 +232,8 @@ class StoreRestorerTest {
   @Test
   void asksTheOthersWhetherTheyCouldRestoreIt() throws Exception {
     OperationBench bench = new OperationBench();
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
-    bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
     StoreRestorer restorer = restorer();
     restorer.requireReady(others, "b1");
@@ -255,8 +256,8 @@ class StoreRestorerTest {
   @Test
   void reportsNewerBackupsThatOnlyOthersSee() {
     OperationBench bench = new OperationBench();
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
-    bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n3", 3, Duration.ZERO, true, DataDescriptor.absent());
     List<NodeInfo> others = bench.sightings.stream().map(PeerSighting::info).toList();
     replies.put("n2", Reply.of(Outcome.ANSWERED, "b0 1000"));
     replies.put("n3", Reply.of(Outcome.ANSWERED, "b2 3000"));

@@ -54,8 +54,8 @@ class HeldNodesTest {
         "");
   }
 
-  private void heard(int node, Duration ago, Optional<Stance> stance) {
-    bench.heard("n" + node, node, ago, true, data(node), stance);
+  private void reachable(int node, Duration ago, Optional<Stance> stance) {
+    bench.reachable("n" + node, node, ago, true, data(node), stance);
   }
 
   private List<Optional<Stance>> members() throws E2dException {
@@ -75,13 +75,13 @@ class HeldNodesTest {
 
   @Test
   void aMemberWhoseE2dIsGoneIsReportedOnceThisNodeHasListenedForIt() {
-    heard(2, LONG_AGO, Optional.of(Stance.ACTIVE));
+    reachable(2, LONG_AGO, Optional.of(Stance.ACTIVE));
     assertEquals(List.of(), warnings("e2d on"));
 
     ApplianceService service = bench.service();
     bench.scheduler.pass(Duration.ofSeconds(20));
     // An earlier version sends no administrative state, and a restart takes a few seconds.
-    heard(3, Duration.ofSeconds(10), Optional.empty());
+    reachable(3, Duration.ofSeconds(10), Optional.empty());
     bench.observeAgain();
 
     var status = service.nodeStatus();
@@ -107,7 +107,7 @@ class HeldNodesTest {
 
   /** The assessment says "unknown" here, and the warning must not contradict it. */
   @Test
-  void silentMembersAreNoProofThatWritesFail() {
+  void unreachableMembersAreNoProofThatWritesFail() {
     bench.etcds.answering = Set.of(1L);
 
     String warning = warnings("not answering: n2").get(0);
@@ -115,7 +115,7 @@ class HeldNodesTest {
   }
 
   @Test
-  void silentMembersOfAStandbyMayStillVote() {
+  void unreachableMembersOfAStandbyMayStillVote() {
     bench.standby =
         Optional.of(new StandbyView(StandbyView.Role.STANDBY, "", 0, 0, 0, "", "", false));
     bench.etcds.answering = Set.of(1L);
@@ -152,8 +152,8 @@ class HeldNodesTest {
 
   @Test
   void allOthersReportAPausedPeer() throws E2dException {
-    heard(2, NOW, Optional.of(Stance.PAUSED));
-    heard(3, NOW, Optional.of(Stance.LEFT));
+    reachable(2, NOW, Optional.of(Stance.PAUSED));
+    reachable(3, NOW, Optional.of(Stance.LEFT));
 
     assertEquals(
         List.of(Optional.of(Stance.ACTIVE), Optional.of(Stance.PAUSED), Optional.of(Stance.LEFT)),
@@ -175,7 +175,7 @@ class HeldNodesTest {
   @Test
   void pausedNodeReportsItself() throws E2dException {
     bench.state = NodeState.NEW.withName("n1").withStance(Stance.PAUSED);
-    heard(2, NOW, Optional.of(Stance.ACTIVE));
+    reachable(2, NOW, Optional.of(Stance.ACTIVE));
 
     assertEquals(Optional.of(Stance.PAUSED), members().get(0));
     assertEquals(List.of("n1"), bench.service().nodeStatus().paused());
@@ -185,9 +185,9 @@ class HeldNodesTest {
   }
 
   @Test
-  void stateOfSilentNodesIsUnknown() throws E2dException {
-    heard(2, LONG_AGO, Optional.of(Stance.PAUSED));
-    heard(3, NOW, Optional.empty());
+  void stateOfUnreachableNodesIsUnknown() throws E2dException {
+    reachable(2, LONG_AGO, Optional.of(Stance.PAUSED));
+    reachable(3, NOW, Optional.empty());
 
     assertEquals(
         List.of(Optional.of(Stance.ACTIVE), Optional.empty(), Optional.empty()), members());
@@ -197,8 +197,8 @@ class HeldNodesTest {
 
   @Test
   void newestInstanceOfARestartedNodeCounts() {
-    heard(2, Duration.ofSeconds(2), Optional.of(Stance.PAUSED));
-    heard(2, Duration.ofSeconds(1), Optional.of(Stance.ACTIVE));
+    reachable(2, Duration.ofSeconds(2), Optional.of(Stance.PAUSED));
+    reachable(2, Duration.ofSeconds(1), Optional.of(Stance.ACTIVE));
 
     assertEquals(List.of(), bench.service().nodeStatus().paused());
   }

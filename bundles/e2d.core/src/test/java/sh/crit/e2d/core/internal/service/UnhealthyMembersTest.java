@@ -84,7 +84,7 @@ class UnhealthyMembersTest {
   }
 
   @Test
-  void onlyAnImpairingHealthProblemMakesUnhealthyAndAnUnhealthyMemberMayBeSilent()
+  void onlyAnImpairingHealthProblemMakesUnhealthyAndAnUnhealthyMemberMayBeUnreachable()
       throws E2dException {
     bench.etcds.answering = Set.of(1L, 2L);
     List<MemberView> members =
@@ -98,7 +98,7 @@ class UnhealthyMembersTest {
         List.of(Status.HEALTHY, Status.SICK, Status.SICK),
         members.stream().map(MemberView::status).toList());
     assertEquals(List.of(true, true, false), members.stream().map(MemberView::answers).toList());
-    assertFalse(MemberReport.isMajoritySilent(members));
+    assertFalse(MemberReport.isMajorityUnreachable(members));
   }
 
   private List<Cause> failing(String member) {
@@ -149,7 +149,7 @@ class UnhealthyMembersTest {
 
   @Test
   void onPlainGossipAPeerAloneCannotCallThisMembersDataWrong() {
-    bench.heardVitals =
+    bench.seenVitals =
         new Vitals(
             Vitals.Timers.DEFAULT,
             Vitals.Disk.NONE,
@@ -159,7 +159,7 @@ class UnhealthyMembersTest {
             Vitals.Crashes.NONE,
             List.of(),
             new Vitals.Comparison(0xc1, 40, List.of(List.of(1L), List.of(2L, 3L))));
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
     assertEquals(
         Optional.of(Cause.DATA_DIFFERS),
         bench.service().localStatus().ownHealthProblem().map(HealthProblem::cause));

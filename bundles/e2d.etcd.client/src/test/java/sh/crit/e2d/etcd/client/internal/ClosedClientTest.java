@@ -37,12 +37,12 @@ class ClosedClientTest {
   void callsInProgressFailWithOneLineAndNoStackTrace() throws Exception {
     RealEtcd etcd = new RealEtcd("a", dir, "http");
     try (ComplaintRecorder watch = new ComplaintRecorder();
-        ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+        ServerSocket unresponsive = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
       etcd.foundAlone().awaitServing();
       List<String> urls =
           List.of(
               etcd.clientUrl,
-              "http://127.0.0.1:" + silent.getLocalPort(),
+              "http://127.0.0.1:" + unresponsive.getLocalPort(),
               "http://localhost:" + FreePorts.next());
       for (int round = 0; round < ROUNDS; round++) {
         closeUnderLoad(urls);

@@ -222,8 +222,8 @@ class EtcdClientTest {
   @Timeout(180)
   void aHangingMemberCostsOnlyItsShareOfTheTime() throws Exception {
     RealEtcd a = single();
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      String url = "http://127.0.0.1:" + silent.getLocalPort();
+    try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String url = "http://127.0.0.1:" + unresponsive.getLocalPort();
       Duration time = Duration.ofSeconds(10);
 
       assertEquals(a.clientUrl, client.cluster().read(List.of(url, a.clientUrl), time).endpoint());
@@ -267,8 +267,8 @@ class EtcdClientTest {
 
   @Test
   void anInterruptEndsACall() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      String url = "http://127.0.0.1:" + silent.getLocalPort();
+    try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String url = "http://127.0.0.1:" + unresponsive.getLocalPort();
       List<E2dException> seen = new ArrayList<>();
       Thread caller =
           new Thread(() ->
@@ -277,8 +277,8 @@ class EtcdClientTest {
                       E2dException.class,
                       () -> client.cluster().read(List.of(url, url), Duration.ofMinutes(5)))));
       caller.start();
-      silent.accept().close();
-      silent.accept();
+      unresponsive.accept().close();
+      unresponsive.accept();
       caller.interrupt();
       caller.join(TIME.toMillis());
 

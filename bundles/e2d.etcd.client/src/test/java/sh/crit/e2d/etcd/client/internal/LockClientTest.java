@@ -125,7 +125,7 @@ class LockClientTest {
   }
 
   @Test
-  void isFreeAfterItsHolderFellSilent() throws Exception {
+  void isFreeAfterItsHolderFellUnreachable() throws Exception {
     start();
     Hold dead = taken("n1: defrag", Duration.ofSeconds(5));
 

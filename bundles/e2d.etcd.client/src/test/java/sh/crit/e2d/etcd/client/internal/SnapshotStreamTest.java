@@ -171,8 +171,8 @@ class SnapshotStreamTest {
 
   @Test
   void silenceFailsTheStream() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      String url = "http://127.0.0.1:" + silent.getLocalPort();
+    try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String url = "http://127.0.0.1:" + unresponsive.getLocalPort();
       assertUnreachable(() -> client.snapshot(url, Duration.ofMillis(300)));
     }
     String nobody = "http://127.0.0.1:" + FreePorts.next();

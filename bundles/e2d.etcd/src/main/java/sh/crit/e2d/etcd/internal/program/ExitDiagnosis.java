@@ -183,8 +183,8 @@ public final class ExitDiagnosis {
       return new EtcdExit(Reason.KILLED, code, "received signal quit");
     }
     // When etcd ends by itself, it logs a panic or a fatal entry.
-    boolean silent = lastFatal.isEmpty() && (code > SIGNALLED || code == -1);
-    if (silent && (code > SIGNALLED || !lastSignal.isEmpty())) {
+    boolean unresponsive = lastFatal.isEmpty() && (code > SIGNALLED || code == -1);
+    if (unresponsive && (code > SIGNALLED || !lastSignal.isEmpty())) {
       return new EtcdExit(Reason.KILLED, code, lastSignal);
     }
     String lastLines = lastFatal.isEmpty() ? lastLine : lastFatal;
@@ -192,7 +192,7 @@ public final class ExitDiagnosis {
         .get()
         .map(full -> new EtcdExit(Reason.DISK_FULL, code, full + "; last log line: " + lastLines))
         .orElseGet(() ->
-            silent
+            unresponsive
                 ? new EtcdExit(Reason.KILLED, code, "")
                 : new EtcdExit(Reason.CRASHED, code, lastLines));
   }

@@ -147,9 +147,10 @@ class ExitDiagnosisTest {
         "no space left on /data: 0 bytes free; last log line: panic: assertion failed",
         panic.detail());
     for (int code : new int[] {1, 0, -1}) {
-      ExitDiagnosisTest silent = new ExitDiagnosisTest();
-      silent.fullDisk = fullDisk;
-      assertEquals(Reason.DISK_FULL, silent.after(code, entry("info", "serving", "")).reason());
+      ExitDiagnosisTest unresponsive = new ExitDiagnosisTest();
+      unresponsive.fullDisk = fullDisk;
+      assertEquals(
+          Reason.DISK_FULL, unresponsive.after(code, entry("info", "serving", "")).reason());
     }
   }
 

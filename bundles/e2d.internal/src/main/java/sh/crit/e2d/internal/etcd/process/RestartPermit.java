@@ -23,7 +23,7 @@ public record RestartPermit(long clusterId, long memberId, String peerUrl, List<
    *
    * @param memberId its ID, by which members tell continuations of one cluster apart
    * @param peerUrl where the cluster lists it
-   * @param gossip where its node is heard
+   * @param gossip where its node is reachable
    */
   public record Other(long memberId, String peerUrl, HostPort gossip) {}
 

@@ -127,7 +127,7 @@ final class ControlConnection implements AutoCloseable {
   /** Converts a failure of this connection. */
   E2dException failed(IOException e) throws E2dException {
     if (watch.expired()) {
-      return SocketDiagnosis.silent(files, taken, e);
+      return SocketDiagnosis.unresponsive(files, taken, e);
     }
     String message =
         e instanceof EOFException

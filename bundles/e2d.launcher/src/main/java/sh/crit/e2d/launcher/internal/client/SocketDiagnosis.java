@@ -85,7 +85,7 @@ final class SocketDiagnosis {
    *
    * @param taken whether the request was accepted
    */
-  static E2dException silent(NodeFiles files, boolean taken, IOException cause)
+  static E2dException unresponsive(NodeFiles files, boolean taken, IOException cause)
       throws E2dException {
     Optional<ProcessHandle> process =
         recorded(files).or(() -> NodeProcesses.appliances(files).stream().findFirst());

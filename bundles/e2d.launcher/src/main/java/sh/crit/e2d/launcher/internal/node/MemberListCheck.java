@@ -82,7 +82,7 @@ final class MemberListCheck {
     // The timeout of a request does not tell a machine that is off from an etcd that starts.
     PortState port = probe(EtcdFirst.address(other.peerUrl()));
     if (port != PortState.OPEN) {
-      return port == PortState.REFUSED ? withoutEtcd() : silent();
+      return port == PortState.REFUSED ? withoutEtcd() : unresponsive();
     }
     long begin = System.nanoTime();
     Optional<Answer> answer = answer();
@@ -123,7 +123,7 @@ final class MemberListCheck {
     return doubt;
   }
 
-  private Answer silent() {
+  private Answer unresponsive() {
     doubt = "the member at " + other.peerUrl() + " does not answer";
     return Answer.SILENT;
   }

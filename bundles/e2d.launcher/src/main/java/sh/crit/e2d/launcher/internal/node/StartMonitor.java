@@ -93,7 +93,7 @@ final class StartMonitor {
   }
 
   /** Called when the appliance does not answer. */
-  boolean isSilentTooLong(String what, long now) {
+  boolean isUnresponsiveTooLong(String what, long now) {
     if (longer(SLOW, begin, now)) {
       tell(what, now);
     }

@@ -69,7 +69,7 @@ public final class Starter {
         if (watch.isOver(now.get(), System.nanoTime())) {
           return now.get();
         }
-      } else if (watch.isSilentTooLong(appliance + " is starting", System.nanoTime())) {
+      } else if (watch.isUnresponsiveTooLong(appliance + " is starting", System.nanoTime())) {
         throw new E2dException(
             ErrorCode.UNREACHABLE,
             "launcher.start",

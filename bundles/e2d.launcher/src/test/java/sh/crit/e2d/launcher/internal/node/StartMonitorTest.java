@@ -57,15 +57,15 @@ class StartMonitorTest {
 
   @Test
   void aLateFirstAnswerIsNoFailure() {
-    assertFalse(watch.isSilentTooLong("the appliance starts", seconds(85)));
+    assertFalse(watch.isUnresponsiveTooLong("the appliance starts", seconds(85)));
     assertFalse(watch.isOver(status("starting", 5, "etcd is starting"), seconds(95)));
-    assertFalse(watch.isSilentTooLong("the appliance starts", seconds(96)));
+    assertFalse(watch.isUnresponsiveTooLong("the appliance starts", seconds(96)));
     assertTrue(watch.isOver(status("running", 5, ""), seconds(97)));
   }
 
   @Test
-  void givesUpOnAnApplianceThatStaysSilent() {
-    assertTrue(watch.isSilentTooLong("the appliance starts", seconds(91)));
+  void givesUpOnAnApplianceThatStaysUnresponsive() {
+    assertTrue(watch.isUnresponsiveTooLong("the appliance starts", seconds(91)));
   }
 
   @Test
@@ -189,11 +189,11 @@ class StartMonitorTest {
 
   @Test
   void namesAnApplianceThatDoesNotAnswer() {
-    watch.isSilentTooLong("process 9 is starting", seconds(1));
-    watch.isSilentTooLong("process 9 is starting", seconds(14));
+    watch.isUnresponsiveTooLong("process 9 is starting", seconds(1));
+    watch.isUnresponsiveTooLong("process 9 is starting", seconds(14));
     assertEquals(List.of(), said, "a busy machine");
-    watch.isSilentTooLong("process 9 is starting", seconds(16));
-    watch.isSilentTooLong("process 9 is starting", seconds(20));
+    watch.isUnresponsiveTooLong("process 9 is starting", seconds(16));
+    watch.isUnresponsiveTooLong("process 9 is starting", seconds(20));
     assertEquals(List.of("process 9 is starting"), said);
   }
 

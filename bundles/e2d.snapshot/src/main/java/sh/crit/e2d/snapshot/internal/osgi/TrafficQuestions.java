@@ -48,7 +48,7 @@ final class TrafficQuestions {
     Map<String, CompletableFuture<Questions.Reply>> replies = new HashMap<>();
     Optional<Questions> questions = questions();
     for (PeerSighting peer : sightings) {
-      if (questions.isPresent() && System.nanoTime() - peer.heardNanos() < PRESENCE) {
+      if (questions.isPresent() && System.nanoTime() - peer.lastSeenNanos() < PRESENCE) {
         replies.put(peer.info().name(), questions.get().ask(peer.info(), TOPIC, "", TIMEOUT));
       } else if (members.isEmpty()) {
         answers.put(peer.info().name(), "");

@@ -21,7 +21,7 @@ final class VersionOnePeers {
 
   static boolean anyRecordsNothing(Questions questions, List<PeerSighting> sightings) {
     return sightings.stream()
-        .filter(peer -> System.nanoTime() - peer.heardNanos() < PRESENCE)
+        .filter(peer -> System.nanoTime() - peer.lastSeenNanos() < PRESENCE)
         .map(peer -> questions.ask(peer.info(), TOPIC, "", TIMEOUT).join())
         .filter(reply -> reply.outcome() == Questions.Outcome.ANSWERED)
         .anyMatch(reply -> reply.text().lines().anyMatch(DISABLED::equals));

@@ -57,7 +57,7 @@ public final class FirstListing implements StoreOwnership {
     if (failed != null) {
       throw failed;
     }
-    if (watchdog.isSilent(STALLED)) {
+    if (watchdog.isUnresponsive(STALLED)) {
       throw new E2dException(
           ErrorCode.UNREACHABLE,
           "snapshot.owner",

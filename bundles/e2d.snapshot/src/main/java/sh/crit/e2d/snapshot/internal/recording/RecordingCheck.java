@@ -157,9 +157,9 @@ public final class RecordingCheck implements AutoCloseable {
   private Duration tick() {
     if (!asking.get()) {
       timing.after(Duration.ZERO, this::askOnce);
-    } else if (questions.isSilent(TICK)) {
+    } else if (questions.isUnresponsive(TICK)) {
       unanswered();
-      questions.interruptIfSilent(STUCK);
+      questions.interruptIfUnresponsive(STUCK);
     }
     return TICK;
   }

@@ -83,7 +83,7 @@ public final class RecordingLoop implements AutoCloseable {
   /** Makes the recorder begin again with a new watch, and frees it from a store that hangs. */
   public void restart() {
     recorder.restart();
-    watchdog.interruptIfSilent(RecordingCheck.STUCK.plus(interval));
+    watchdog.interruptIfUnresponsive(RecordingCheck.STUCK.plus(interval));
   }
 
   /** Must be called after the last turn has ended. */

@@ -48,7 +48,7 @@ final class BackupLock {
     clock.after(
         WATCH,
         () -> {
-          watchdog.interruptIfSilent(HOPELESS);
+          watchdog.interruptIfUnresponsive(HOPELESS);
           watch();
         });
   }
@@ -78,7 +78,7 @@ final class BackupLock {
     Consumer<String> lines =
         line -> {
           words = since + " (" + line + ")";
-          watchdog.heard(Duration.ZERO);
+          watchdog.reachable(Duration.ZERO);
           progress.accept(line);
         };
     try (Catalog catalog = watchdog.open()) {
@@ -100,7 +100,7 @@ final class BackupLock {
 
   /** Whether work is running and makes progress. */
   boolean isProgressing() {
-    return lock.isLocked() && !watchdog.isSilent(TIMEOUT);
+    return lock.isLocked() && !watchdog.isUnresponsive(TIMEOUT);
   }
 
   private void await(Consumer<String> progress) throws E2dException {
@@ -110,7 +110,7 @@ final class BackupLock {
       }
       progress.accept("waiting for another backup, which has been running " + words);
       while (!lock.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (watchdog.isSilent(TIMEOUT)) {
+        if (watchdog.isUnresponsive(TIMEOUT)) {
           throw stuck();
         }
       }

@@ -46,14 +46,14 @@ final class ProgressStore implements ForwardingStore {
     return store;
   }
 
-  private <T> T heard(T answer) {
+  private <T> T reachable(T answer) {
     sign.progressed(Duration.ZERO);
     return answer;
   }
 
   private StoredObject sized(StoredObject object) {
     sizes.put(object.name(), object.size());
-    return heard(object);
+    return reachable(object);
   }
 
   @Override
@@ -63,31 +63,31 @@ final class ProgressStore implements ForwardingStore {
 
   @Override
   public Optional<StoredObject> find(String name) throws E2dException {
-    return heard(called().find(name));
+    return reachable(called().find(name));
   }
 
   @Override
   public List<StoredObject> list(String prefix) throws E2dException {
     List<StoredObject> objects = called().list(prefix);
     objects.forEach(this::sized);
-    return heard(objects);
+    return reachable(objects);
   }
 
   @Override
   public InputStream read(String name, long offset) throws E2dException {
-    return new FilterInputStream(heard(called().read(name, offset))) {
+    return new FilterInputStream(reachable(called().read(name, offset))) {
       @Override
       public int read() throws IOException {
         int value = in.read();
         sign.transferred(0, value < 0 ? 0 : 1);
-        return heard(value);
+        return reachable(value);
       }
 
       @Override
       public int read(byte[] bytes, int offset, int length) throws IOException {
         int count = in.read(bytes, offset, length);
         sign.transferred(0, Math.max(0, count));
-        return heard(count);
+        return reachable(count);
       }
     };
   }
@@ -99,7 +99,7 @@ final class ProgressStore implements ForwardingStore {
 
   @Override
   public Upload write(String name, long expectedBytes) throws E2dException {
-    Upload upload = heard(called().write(name, expectedBytes));
+    Upload upload = reachable(called().write(name, expectedBytes));
     AtomicLong written = new AtomicLong();
     OutputStream stream =
         new FilterOutputStream(upload.stream()) {
@@ -140,7 +140,7 @@ final class ProgressStore implements ForwardingStore {
   @Override
   public StoredObject copy(String from, String to, Condition condition) throws E2dException {
     sign.progressed(Duration.ofSeconds(sizes.getOrDefault(from, 0L) >> MEBI));
-    return heard(called().copy(from, to, condition));
+    return reachable(called().copy(from, to, condition));
   }
 
   @Override

@@ -87,7 +87,7 @@ class CompanionHistoryTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0xc1, 0xc2})
-  void anExportTakesTheStoreOfASilentOwner(long id) throws Exception {
+  void anExportTakesTheStoreOfAnUnresponsiveOwner(long id) throws Exception {
     Bench restored = restoredFromExport(id);
     assertEquals(restored.backup(restored.node(), EXPORTED + 5).id(), newest());
   }

@@ -135,7 +135,7 @@ class StoreOwnerTest {
   }
 
   @Test
-  void aReplacedClusterDoesNotStartEvenIfItsSuccessorIsSilent() throws Exception {
+  void aReplacedClusterDoesNotStartEvenIfItsSuccessorIsUnreachable() throws Exception {
     successor();
     first.timing.duringPause = () -> {};
     assertEquals(Verdict.TAKEN, first.settle(first.node(), DOWN));

@@ -159,7 +159,7 @@ class NewestTest {
 
   /** The owner may be waiting for its restore. */
   @Test
-  void anotherClusterDoesNotTakeOverHoweverLongTheOwnerIsSilent() throws Exception {
+  void anotherClusterDoesNotTakeOverHoweverLongTheOwnerIsUnresponsive() throws Exception {
     Bench bench = new Bench(dir);
     BackupView first = bench.backup(bench.node(), 100);
     bench.etcd.clusterId = 0xc2;

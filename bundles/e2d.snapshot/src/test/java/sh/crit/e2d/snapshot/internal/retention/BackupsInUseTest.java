@@ -91,7 +91,7 @@ class BackupsInUseTest {
   }
 
   @Test
-  void aHoldEndsWhenItsHolderIsNoLongerHeardOf() throws Exception {
+  void aHoldEndsWhenItsHolderIsNoLongerSeenOf() throws Exception {
     Bench killed = new Bench(dir);
     killed.timing.pass(bench.timing.elapsed());
     assertEquals(5, killed.node().history().own(bench.etcd.clusterId, 0).backups().size());

@@ -130,8 +130,8 @@ public final class CatchUp {
       if (revision <= periodRevision || !node.isOver(periodNanos, PERIOD)) {
         return 0;
       }
-      boolean heard = !periodHeartbeat.equals(lag.watch().last());
-      lastPace = heard ? secondsSince(periodNanos) / (revision - periodRevision) : 0;
+      boolean reachable = !periodHeartbeat.equals(lag.watch().last());
+      lastPace = reachable ? secondsSince(periodNanos) / (revision - periodRevision) : 0;
     }
     periodRevision = revision;
     periodHeartbeat = lag.watch().last();

@@ -144,7 +144,7 @@ public final class FollowedBackups implements Backups {
     return RestoreTime.hasJumped(role.sourceTerm(), position, term, offer.revision());
   }
 
-  /** Whether another cluster than this one is heard in the store. Waits only if one may be. */
+  /** Whether another cluster than this one is reachable in the store. Waits only if one may be. */
   private static boolean isReplaced(
       StandbyParts parts, String url, Succession record, long clusterId) throws E2dException {
     Heartbeat before = parts.store().heartbeat(url);

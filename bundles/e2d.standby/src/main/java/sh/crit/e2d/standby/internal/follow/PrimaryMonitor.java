@@ -30,10 +30,10 @@ public final class PrimaryMonitor {
   private boolean blind;
 
   /** A time after which the primary has written a heartbeat. */
-  private OptionalLong heardNanos = OptionalLong.empty();
+  private OptionalLong lastSeenNanos = OptionalLong.empty();
 
   /** What the primary's clock showed about then. */
-  private long heardMillis;
+  private long lastSeenMillis;
 
   private OptionalLong unansweredNanos = OptionalLong.empty();
 
@@ -46,8 +46,8 @@ public final class PrimaryMonitor {
   synchronized void see(Heartbeat read) {
     if (last.filter(read::equals).isEmpty()) {
       if (last.isPresent() && read.exists() && isWithin(readNanos, CLOSELY)) {
-        heardNanos = OptionalLong.of(readNanos);
-        heardMillis = read.millis();
+        lastSeenNanos = OptionalLong.of(readNanos);
+        lastSeenMillis = read.millis();
       }
       last = Optional.of(read);
       changedNanos = node.nanos();
@@ -74,7 +74,7 @@ public final class PrimaryMonitor {
 
   /** Whether the primary was heard just now. If not, only a {@link PrimaryQuestion} tells more. */
   public synchronized boolean lives() {
-    return heardNanos.isPresent() && isWithin(heardNanos.getAsLong(), LATELY);
+    return lastSeenNanos.isPresent() && isWithin(lastSeenNanos.getAsLong(), LATELY);
   }
 
   /** For at least so long the heartbeat has been the same. */
@@ -93,8 +93,8 @@ public final class PrimaryMonitor {
 
   /** What the primary's clock shows now. Until it was heard, this node's clock stands in for it. */
   synchronized long primaryMillis() {
-    return heardNanos.isPresent()
-        ? heardMillis + TimeUnit.NANOSECONDS.toMillis(node.nanos() - heardNanos.getAsLong())
+    return lastSeenNanos.isPresent()
+        ? lastSeenMillis + TimeUnit.NANOSECONDS.toMillis(node.nanos() - lastSeenNanos.getAsLong())
         : node.now().toEpochMilli();
   }
 

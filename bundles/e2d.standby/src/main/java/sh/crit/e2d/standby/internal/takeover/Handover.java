@@ -32,7 +32,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
   private static final String NOT_APPLIED = "this standby is not applying changes: ";
-  private static final Duration SILENT = Duration.ofSeconds(10);
+  private static final Duration UNRESPONSIVE = Duration.ofSeconds(10);
   private static final Duration DECIDED = Duration.ofMinutes(2);
   private static final long LOOK_MILLIS = 50;
   private static final int LOOKS_PER_READ = 10;
@@ -49,7 +49,7 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
       parts.node().pause(LOOK_MILLIS * LOOKS_PER_READ);
       lag.observe(parts.state(), role, Optional.empty());
       lag.hear(parts.store().heartbeat(role.source(), role.history().clusterId()));
-      if (lag.watch().silence().compareTo(SILENT) > 0) {
+      if (lag.watch().silence().compareTo(UNRESPONSIVE) > 0) {
         throw StandbyParts.refused(
             "the primary no longer sends heartbeats, and "
                 + hindrance()
@@ -69,14 +69,14 @@ record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
       parts.node().pause(LOOK_MILLIS);
       stopped |= lag.watch().last().fence() == id;
       if (look % LOOKS_PER_READ == 0 && isWithdrawn(id)) {
-        String silent =
+        String unresponsive =
             "the primary did not hand over; if it is down, run e2d takeover again for a new plan";
         throw new E2dException(
             ErrorCode.FAILED,
             "standby.takeover",
             role.source(),
             "the failover is cancelled, and this cluster is still a standby, because "
-                + (stopped ? hindrance() : ownFault().or(this::blocked).orElse(silent)));
+                + (stopped ? hindrance() : ownFault().or(this::blocked).orElse(unresponsive)));
       }
     }
   }

@@ -88,7 +88,7 @@ public record PrimaryQuestion(StandbyParts parts, StandbyLag lag, ClusterRole ro
   private boolean await(Heartbeat before, Duration time) throws E2dException {
     StoreQuestion question = new StoreQuestion(parts.node().nanos());
     String other = "";
-    while (!question.isSilentFor(time)) {
+    while (!question.isUnresponsiveFor(time)) {
       parts.node().pause(LOOK_MILLIS);
 
       long begun = parts.node().nanos();

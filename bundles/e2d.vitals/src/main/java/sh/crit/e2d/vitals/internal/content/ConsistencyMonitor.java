@@ -172,7 +172,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
 
   private List<NodeInfo> peers() {
     return parts.gossip().sightings().stream()
-        .filter(seen -> now() - seen.heardNanos() < PRESENT.toNanos())
+        .filter(seen -> now() - seen.lastSeenNanos() < PRESENT.toNanos())
         .map(PeerSighting::info)
         .filter(NodeInfo::etcdRunning)
         .toList();

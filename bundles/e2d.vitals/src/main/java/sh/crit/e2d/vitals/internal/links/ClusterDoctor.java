@@ -28,8 +28,8 @@ import sh.crit.e2d.internal.node.PlatformCheck;
  * Checks this running node when it is asked to, and gathers the findings of the others.
  *
  * <p>A node that does not answer in time counts as failed. The peer and client ports of a node
- * whose etcd does not run are unchecked. An address from discovery at which no node is heard is a
- * warning while the cluster serves, and otherwise a failure.
+ * whose etcd does not run are unchecked. An address from discovery at which no node is reachable is
+ * a warning while the cluster serves, and otherwise a failure.
  */
 public final class ClusterDoctor implements Doctor, AutoCloseable {
   static final String TOPIC = "doctor";
@@ -148,7 +148,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
     List<Finding> findings =
         new ArrayList<>(checks.network(port -> port == Port.GOSSIP || !other.mayRefuse()));
     if (other.info().isEmpty()) {
-      return unheard(checks, findings);
+      return unseen(checks, findings);
     }
     if (!other.info().get().etcdRunning()) {
       findings.add(
@@ -169,7 +169,7 @@ public final class ClusterDoctor implements Doctor, AutoCloseable {
    * Lists of peers often keep a machine that was replaced, which does not harm a cluster that
    * serves.
    */
-  private List<Finding> unheard(LinkChecks checks, List<Finding> network) {
+  private List<Finding> unseen(LinkChecks checks, List<Finding> network) {
     if (!checks.ports().containsKey(Port.GOSSIP)) {
       return network;
     }

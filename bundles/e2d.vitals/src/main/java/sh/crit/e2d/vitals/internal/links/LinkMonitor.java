@@ -66,7 +66,7 @@ public final class LinkMonitor implements AutoCloseable {
     }
     forgetOutdated();
     Map<Map<Port, HostPort>, LinkHistory> next = new LinkedHashMap<>();
-    for (OtherNode node : waits() ? OtherNode.all(gossip) : OtherNode.heard(gossip)) {
+    for (OtherNode node : waits() ? OtherNode.all(gossip) : OtherNode.reachable(gossip)) {
       LinkHistory history = histories.getOrDefault(node.ports(), new LinkHistory(node));
       next.put(node.ports(), history);
 

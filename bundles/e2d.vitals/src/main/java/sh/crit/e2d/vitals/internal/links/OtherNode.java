@@ -22,8 +22,8 @@ import sh.crit.e2d.transport.MemberUrl;
 /**
  * A node whose ports are probed.
  *
- * <p>A silent member is probed for an hour. Addresses of nodes that were never heard are probed
- * only while this node waits, and come from discovery and from the member list in its data.
+ * <p>An unreachable member is probed for an hour. Addresses of nodes that were never heard are
+ * probed only while this node waits, and come from discovery and from the member list in its data.
  *
  * @param name empty if only its address is known
  * @param ports those at which it should listen now
@@ -37,18 +37,18 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
   private static final Duration GONE = Duration.ofMinutes(1);
 
   /** Discovery with a filter that is too wide must not make a node probe a whole network. */
-  private static final int MAX_UNHEARD = 16;
+  private static final int MAX_UNSEEN = 16;
 
   /** The nodes that gossip has heard, except those that are gone or were replaced. */
-  static List<OtherNode> heard(Gossip gossip) {
+  static List<OtherNode> reachable(Gossip gossip) {
     long now = System.nanoTime();
     List<Member> members = members(gossip);
     List<PeerSighting> newestFirst = new ArrayList<>(gossip.sightings());
-    newestFirst.sort(Comparator.comparingLong(each -> now - each.heardNanos()));
+    newestFirst.sort(Comparator.comparingLong(each -> now - each.lastSeenNanos()));
     Map<String, OtherNode> byUrl = new TreeMap<>();
     for (PeerSighting each : newestFirst) {
       NodeInfo info = each.info();
-      long silence = now - each.heardNanos();
+      long silence = now - each.lastSeenNanos();
       if (silence < GONE.toNanos()
           || members.stream().anyMatch(member -> member.isAt(info.peerUrl()))) {
         byUrl.putIfAbsent(info.peerUrl(), of(info, silence < PRESENT.toNanos()));
@@ -59,21 +59,22 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
 
   /** Those, and the further nodes that this node's data lists or that discovery has found. */
   static List<OtherNode> all(Gossip gossip) {
-    List<OtherNode> heard = heard(gossip);
+    List<OtherNode> reachable = reachable(gossip);
     List<NodeInfo> known =
         Stream.concat(
-                gossip.published().stream(), heard.stream().flatMap(node -> node.info().stream()))
+                gossip.published().stream(),
+                reachable.stream().flatMap(node -> node.info().stream()))
             .toList();
     Stream<OtherNode> listed =
         members(gossip).stream()
             .filter(member -> known.stream().noneMatch(info -> member.isAt(info.peerUrl())))
-            .map(member ->
-                unheard(member.name(), etcdPorts(member.peerUrls(), member.clientUrls())));
+            .map(
+                member -> unseen(member.name(), etcdPorts(member.peerUrls(), member.clientUrls())));
     Stream<OtherNode> discovered =
         gossip.currentSeeds().stream()
             .filter(seed -> known.stream().noneMatch(info -> info.gossip().equals(seed)))
-            .map(seed -> unheard("", Map.of(Port.GOSSIP, seed)));
-    return Stream.concat(heard.stream(), Stream.concat(listed, discovered).limit(MAX_UNHEARD))
+            .map(seed -> unseen("", Map.of(Port.GOSSIP, seed)));
+    return Stream.concat(reachable.stream(), Stream.concat(listed, discovered).limit(MAX_UNSEEN))
         .toList();
   }
 
@@ -86,7 +87,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
         .orElse(List.of());
   }
 
-  private static OtherNode unheard(String name, Map<Port, HostPort> ports) {
+  private static OtherNode unseen(String name, Map<Port, HostPort> ports) {
     return new OtherNode(name, ports, Optional.empty(), false);
   }
 
@@ -127,7 +128,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
       return false;
     }
     NodeInfo then = info.get();
-    return (!present && System.nanoTime() - sighting.heardNanos() < PRESENT.toNanos())
+    return (!present && System.nanoTime() - sighting.lastSeenNanos() < PRESENT.toNanos())
         || !then.instance().equals(now.instance())
         || then.etcdRunning() != now.etcdRunning()
         || progress(then).pid() != progress(now).pid();

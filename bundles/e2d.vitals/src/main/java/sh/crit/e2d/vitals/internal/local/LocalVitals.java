@@ -126,7 +126,7 @@ public final class LocalVitals implements AutoCloseable {
 
   private List<DataDescriptor> dataOfOthers() {
     return gossip.sightings().stream()
-        .filter(peer -> System.nanoTime() - peer.heardNanos() < SIGHTING_LIFETIME.toNanos())
+        .filter(peer -> System.nanoTime() - peer.lastSeenNanos() < SIGHTING_LIFETIME.toNanos())
         .map(PeerSighting::info)
         .filter(NodeInfo::etcdRunning)
         .map(NodeInfo::data)

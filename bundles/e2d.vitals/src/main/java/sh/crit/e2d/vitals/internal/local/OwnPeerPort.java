@@ -16,14 +16,14 @@ final class OwnPeerPort {
    * Whether the port takes a request and does not react. The address is that of the process,
    * because the configuration may have changed.
    */
-  static boolean isSilent(List<String> commandLine) {
+  static boolean isUnresponsive(List<String> commandLine) {
     return commandLine.stream()
         .filter(word -> word.startsWith(FLAG))
         .flatMap(word -> MemberUrl.parse(word.substring(FLAG.length()).split(",", -1)[0]).stream())
-        .anyMatch(OwnPeerPort::isSilentAt);
+        .anyMatch(OwnPeerPort::isUnresponsiveAt);
   }
 
-  private static boolean isSilentAt(MemberUrl url) {
+  private static boolean isUnresponsiveAt(MemberUrl url) {
     InetSocketAddress bound = new InetSocketAddress(url.host(), url.port());
     boolean everywhere = !bound.isUnresolved() && bound.getAddress().isAnyLocalAddress();
     InetSocketAddress own =

@@ -44,7 +44,7 @@ final class ProgressMeter {
   private final LongSupplier clock;
   private final RevisionLag lag = new RevisionLag();
   private Optional<IdleDetector> silence = Optional.empty();
-  private long silentSince;
+  private long unresponsiveSince;
   private boolean connected;
   private Optional<MemberStatus> status = Optional.empty();
   private volatile long fileLimit;
@@ -68,7 +68,7 @@ final class ProgressMeter {
     silence = Optional.empty();
     fileLimit = ProcessInfo.of(handle).reachedFileLimit(RESERVED_FILES).orElse(0);
     if (watch.isEmpty()) {
-      silentSince = clock.getAsLong();
+      unresponsiveSince = clock.getAsLong();
     }
     progress = watch.isPresent() && status.isEmpty() ? listen(watch.get()) : ask(watch, others);
     measuredAt = clock.getAsLong();
@@ -90,7 +90,7 @@ final class ProgressMeter {
     RevisionLag.Behind behind = lag.next(clock.getAsLong(), now, others);
     boolean stands =
         now.applied() < now.index() && before.filter(b -> b.applied() == now.applied()).isPresent();
-    return stands ? silent(watch.orElseGet(this::watch), true, behind) : answered(behind);
+    return stands ? unresponsive(watch.orElseGet(this::watch), true, behind) : answered(behind);
   }
 
   private IdleDetector watch() {
@@ -109,7 +109,7 @@ final class ProgressMeter {
     if (reaction == Reaction.UNKNOWN && !suspended) {
       return unknown();
     }
-    boolean answersPeers = !suspended && !OwnPeerPort.isSilent(process.commandLine());
+    boolean answersPeers = !suspended && !OwnPeerPort.isUnresponsive(process.commandLine());
     if (reaction == Reaction.SILENCE && fileLimit > 0 && !suspended) {
       long idle = watch.idleMillis(clock.getAsLong(), false);
       silence = Optional.of(watch);
@@ -118,14 +118,15 @@ final class ProgressMeter {
           ? unknown()
           : figures(idle, idle, answersPeers, RevisionLag.Behind.UNKNOWN);
     }
-    return silent(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
+    return unresponsive(watch, answersPeers, RevisionLag.Behind.UNKNOWN);
   }
 
-  private Progress silent(IdleDetector watch, boolean answersPeers, RevisionLag.Behind behind) {
+  private Progress unresponsive(
+      IdleDetector watch, boolean answersPeers, RevisionLag.Behind behind) {
     long now = clock.getAsLong();
     long idle = watch.idleMillis(now, true);
     silence = Optional.of(watch);
-    return figures(now - silentSince, idle, answersPeers, behind);
+    return figures(now - unresponsiveSince, idle, answersPeers, behind);
   }
 
   private Progress answered(RevisionLag.Behind behind) {
@@ -137,10 +138,10 @@ final class ProgressMeter {
   }
 
   private Progress figures(
-      long silent, long idle, boolean answersPeers, RevisionLag.Behind behind) {
+      long unresponsive, long idle, boolean answersPeers, RevisionLag.Behind behind) {
     return new Progress(
         handle.pid(),
-        silent,
+        unresponsive,
         idle,
         served,
         answersPeers,

@@ -164,10 +164,10 @@ class ConsistencyMonitorTest {
     damage(c, "right-value", "right-valuE");
 
     for (ComparedNode node : List.of(c, a, b)) {
-      List<String> heard = listenTo(node);
+      List<String> reachable = listenTo(node);
       assertEquals(Set.of(), node.compare());
       assertEquals(Set.of(ids(a), ids(b)), versions(node));
-      assertEquals(List.of(), heard);
+      assertEquals(List.of(), reachable);
       assertTrue(node.watch.warnings().get(0).contains("No version has a majority"));
     }
     c.pid++;
@@ -267,30 +267,30 @@ class ConsistencyMonitorTest {
   }
 
   private static List<String> listenTo(ComparedNode node) {
-    List<String> heard = new ArrayList<>();
+    List<String> reachable = new ArrayList<>();
     node.watch.addListener(
         new DataComparison.Listener() {
           @Override
           public Future<?> confirmed(Contradiction found) {
-            heard.add(found.name() + " " + versions(node).size());
+            reachable.add(found.name() + " " + versions(node).size());
             return CompletableFuture.completedFuture(null);
           }
 
           @Override
           public void reported() {
-            heard.add("reported");
+            reachable.add("reported");
           }
         });
-    return heard;
+    return reachable;
   }
 
   @Test
   void listenersLearnOnceAndBeforeTheReport() throws Exception {
-    List<String> heard = listenTo(b);
+    List<String> reachable = listenTo(b);
     damage(b, "right-value", "right-valuE");
     b.turn();
     b.turn();
-    assertEquals(List.of("b 0"), heard);
+    assertEquals(List.of("b 0"), reachable);
   }
 
   /** Comes last, because it leaves one member. */
@@ -304,11 +304,11 @@ class ConsistencyMonitorTest {
     List<ComparedNode> wrong = nodes.stream().filter(node -> !node.equals(kept)).toList();
     wrong.get(0).change("right-value", "right-valuX");
     wrong.get(1).change("right-value", "right-valuY");
-    List<String> heard = listenTo(kept);
+    List<String> reachable = listenTo(kept);
     kept.turn();
     kept.turn();
     assertTrue(kept.watch.differs());
-    assertEquals(List.of(), heard);
+    assertEquals(List.of(), reachable);
 
     for (ComparedNode node : wrong) {
       kept.client
@@ -319,7 +319,8 @@ class ConsistencyMonitorTest {
       kept.turn();
     }
     assertEquals(
-        List.of(wrong.get(0).etcd.name + " 3", wrong.get(1).etcd.name + " 2", "reported"), heard);
+        List.of(wrong.get(0).etcd.name + " 3", wrong.get(1).etcd.name + " 2", "reported"),
+        reachable);
     assertFalse(kept.watch.differs());
   }
 

@@ -85,7 +85,7 @@ class LinkMonitorTest {
   }
 
   @Test
-  void aSilentNodeIsProbedUntilItReturnsOrIsLongGone() {
+  void anUnreachableNodeIsProbedUntilItReturnsOrIsLongGone() {
     NodeInfo other = node("n2", closed, closed, NodeStatus.RUNNING);
     gossip.hear(other, Duration.ofSeconds(10));
     turns(3);
@@ -98,7 +98,7 @@ class LinkMonitorTest {
   }
 
   @Test
-  void aWaitingNodeNamesAddressesThatItNeverHeard() {
+  void aWaitingNodeNamesAddressesThatItNeverSeen() {
     HostPort own = closedPort();
     gossip.publish(
         node(
@@ -130,7 +130,7 @@ class LinkMonitorTest {
   @Test
   void delaysChangeNoFigure() {
     gossip.hear(node("n2", open, open, NodeStatus.RUNNING), NOW);
-    LinkHistory history = new LinkHistory(OtherNode.heard(gossip).get(0));
+    LinkHistory history = new LinkHistory(OtherNode.reachable(gossip).get(0));
     history.compare(new ClockOffset(2_040, 2_050));
     history.compare(new ClockOffset(-500, 2_400));
     for (long millis : new long[] {300, 1, 4, 900, 3, 2, 80, 4, 4, 3, 5, 700}) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class OwnPeerPortTest {
   /** From etcd 3.6 on, the other pages of that port wait for the database. */
   @Test
-  void aPortIsNotSilentWhileRaftAnswers() throws IOException {
+  void aPortIsNotUnresponsiveWhileRaftAnswers() throws IOException {
     HttpServer port =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     port.createContext("/", neverAnswered -> {});
@@ -22,7 +22,7 @@ class OwnPeerPortTest {
     port.start();
     try {
       assertFalse(
-          OwnPeerPort.isSilent(
+          OwnPeerPort.isUnresponsive(
               List.of("--listen-peer-urls=http://0.0.0.0:" + port.getAddress().getPort())));
     } finally {
       port.stop(0);
@@ -30,12 +30,12 @@ class OwnPeerPortTest {
   }
 
   @Test
-  void aPortThatNobodyServesIsSilent() throws IOException {
+  void aPortThatNobodyServesIsUnresponsive() throws IOException {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertTrue(
-          OwnPeerPort.isSilent(
+          OwnPeerPort.isUnresponsive(
               List.of("--listen-peer-urls=http://0.0.0.0:" + port.getLocalPort())));
     }
-    assertFalse(OwnPeerPort.isSilent(List.of("etcd")));
+    assertFalse(OwnPeerPort.isUnresponsive(List.of("etcd")));
   }
 }

@@ -95,7 +95,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
   }
 
   @Test
-  void aMemberThatAnswersButAppliesNothingIsSilent() throws IOException {
+  void aMemberThatAnswersButAppliesNothingIsUnreachable() throws IOException {
     watch("read line");
     tell(9, 9);
     measure();

@@ -113,7 +113,7 @@ final class Diagnosis {
     }
     return alarm()
         .or(this::lostMembers)
-        .or(this::silentNodes)
+        .or(this::unreachableNodes)
         .or(this::refusals)
         .or(this::missingVoters)
         .or(this::standby)
@@ -194,17 +194,21 @@ final class Diagnosis {
                 gone));
   }
 
-  private Optional<Headline> silentNodes() {
+  private Optional<Headline> unreachableNodes() {
     return cluster
         .about(node -> node.isVoter() && !node.heard())
-        .map(silent -> {
-          boolean leads = silent.equals(cluster.leader().stream().toList());
+        .map(unresponsive -> {
+          boolean leads = unresponsive.equals(cluster.leader().stream().toList());
           return Headline.of(
                   DEGRADED,
                   "node-silent",
-                  silent,
-                  "e2d on " + names(silent) + (leads ? ", the leader," : "") + " is unreachable")
-              .helpedBy("Its etcd may still serve clients, but is not supervised.", START, silent);
+                  unresponsive,
+                  "e2d on "
+                      + names(unresponsive)
+                      + (leads ? ", the leader," : "")
+                      + " is unreachable")
+              .helpedBy(
+                  "Its etcd may still serve clients, but is not supervised.", START, unresponsive);
         });
   }
 

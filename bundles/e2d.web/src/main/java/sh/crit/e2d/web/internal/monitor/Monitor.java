@@ -318,12 +318,12 @@ public final class Monitor implements AutoCloseable {
             .snapshots()
             .map(service -> service.outlook(OUTLOOK_AGE, Duration.ZERO))
             .orElse(BackupOutlook.UNKNOWN);
-    List<NodeInfo> heard =
+    List<NodeInfo> reachable =
         Stream.concat(
                 others.stream().map(Peer::info),
                 sources.gossip().flatMap(Gossip::published).stream())
             .toList();
-    return Overview.Details.of(cluster, plan, summary, outlook, vitals, heard);
+    return Overview.Details.of(cluster, plan, summary, outlook, vitals, reachable);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {

@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  *     while no members are known
  * @param self whether it serves this page
  * @param heard whether its appliance is alive
- * @param state what that does; null unless it is heard, and for a member that cannot be asked
+ * @param state what that does; null unless it is reachable, and for a member that cannot be asked
  * @param reason why
  * @param paused whether it only observes
  * @param etcd null unless its etcd answers

@@ -98,7 +98,7 @@ record Overview(
         Optional<BackupMonitor.Summary> backups,
         BackupOutlook outlook,
         Map<String, Vitals> vitals,
-        List<NodeInfo> heard) {
+        List<NodeInfo> reachable) {
       NodeStatusView status = cluster.status();
       List<String> versions =
           cluster.where(NodeCard::answers).stream().map(node -> node.etcd().version()).toList();
@@ -120,15 +120,15 @@ record Overview(
           status.ailments(),
           cluster.where(cluster::isUnhealthy).stream().map(NodeCard::name).toList(),
           vitals,
-          zones(status, heard),
+          zones(status, reachable),
           status.companion().orElse(null));
     }
 
     /** Spares are in no member list, so what the nodes say counts too. */
-    static Map<String, String> zones(NodeStatusView status, List<NodeInfo> heard) {
+    static Map<String, String> zones(NodeStatusView status, List<NodeInfo> reachable) {
       Map<String, String> zones = new TreeMap<>();
       status.members().forEach(member -> zones.put(member.clientUrl(), member.zone()));
-      for (NodeInfo node : heard) {
+      for (NodeInfo node : reachable) {
         node.machine().ifPresent(its -> zones.put(node.clientUrl(), TimelineEvent.cut(its.zone())));
       }
       zones.values().removeIf(String::isEmpty);

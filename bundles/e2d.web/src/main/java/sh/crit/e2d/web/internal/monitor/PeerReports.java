@@ -33,7 +33,7 @@ final class PeerReports implements AutoCloseable {
   private static final String TOPIC = "report";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** As long as core takes a silent node for present. */
+  /** As long as core takes an unreachable node for present. */
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
   /** How long a node may be silent after a question. */
@@ -131,7 +131,7 @@ final class PeerReports implements AutoCloseable {
     Map<String, PeerSighting> newest = new TreeMap<>();
     for (PeerSighting each : sources.gossip().map(Gossip::sightings).orElse(List.of())) {
       newest.merge(
-          each.info().peerUrl(), each, (a, b) -> a.heardNanos() - b.heardNanos() > 0 ? a : b);
+          each.info().peerUrl(), each, (a, b) -> a.lastSeenNanos() - b.lastSeenNanos() > 0 ? a : b);
     }
     byInstance
         .keySet()
@@ -140,9 +140,9 @@ final class PeerReports implements AutoCloseable {
     for (PeerSighting each : newest.values()) {
       Contact contact =
           byInstance.computeIfAbsent(each.info().instance(), instance -> new Contact());
-      boolean present = now - each.heardNanos() < PRESENCE;
+      boolean present = now - each.lastSeenNanos() < PRESENCE;
       long unanswered = contact.unanswered.orElse(now);
-      if (each.heardNanos() - unanswered > 0) {
+      if (each.lastSeenNanos() - unanswered > 0) {
         // It spoke after the question, so only a later one can show that it is dead.
         unanswered = now;
         contact.unanswered = contact.asking ? OptionalLong.of(now) : OptionalLong.empty();

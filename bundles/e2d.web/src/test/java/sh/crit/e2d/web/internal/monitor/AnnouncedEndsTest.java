@@ -37,7 +37,7 @@ class AnnouncedEndsTest {
   }
 
   @Test
-  void onlyItsOwnNoticeExplainsASilentMember() {
+  void onlyItsOwnNoticeExplainsAnUnreachableMember() {
     cluster.lose(3);
     cluster.machine(4, false, "", Tenure.RELEASED);
     assertFalse(isHeldBack(0));

@@ -74,7 +74,7 @@ class BackupMonitorTest {
   }
 
   @Test
-  void aBackupThatTheNodeHasNotHeardOfIsFoundBeforeAnyAlarm() {
+  void aBackupThatTheNodeHasNotSeenOfIsFoundBeforeAnyAlarm() {
     after(1, false);
     write(11);
     after(14, false);

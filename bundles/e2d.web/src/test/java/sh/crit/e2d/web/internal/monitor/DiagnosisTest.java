@@ -172,7 +172,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void anEtcdThatRefusesThisNodeIsNotCalledSilent() {
+  void anEtcdThatRefusesThisNodeIsNotCalledUnreachable() {
     cluster.etcds.clear();
     cluster.state = NodeStatus.DEGRADED;
 

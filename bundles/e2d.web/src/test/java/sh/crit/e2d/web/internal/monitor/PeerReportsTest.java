@@ -29,7 +29,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
   private final PeerReports asker = reports();
   private Responder responder;
   private long nanos;
-  private long heardNanos;
+  private long lastSeenNanos;
   private Optional<Questions.Reply> instead = Optional.empty();
 
   private PeerReports reports() {
@@ -42,7 +42,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
   }
 
   private PeerReports.Peer poll(boolean asks) {
-    heardNanos = nanos;
+    lastSeenNanos = nanos;
     return asker.poll(asks).get(0);
   }
 
@@ -67,7 +67,7 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
   }
 
   @Test
-  void aNodeIsSilentSoonAfterAnUnansweredQuestionAndUntilItSpeaks() {
+  void aNodeIsUnreachableSoonAfterAnUnansweredQuestionAndUntilItSpeaks() {
     instead = Optional.of(Questions.Reply.of(Outcome.SILENT, ""));
     assertTrue(poll(true).heard());
 
@@ -121,7 +121,8 @@ class PeerReportsTest implements GossipStub, QuestionsStub {
 
   @Override
   public List<PeerSighting> sightings() {
-    return List.of(new PeerSighting(SampleCluster.info(2, NodeStatus.RUNNING, true), heardNanos));
+    return List.of(
+        new PeerSighting(SampleCluster.info(2, NodeStatus.RUNNING, true), lastSeenNanos));
   }
 
   @Override

@@ -53,8 +53,8 @@ final class SampleCluster {
             20));
   }
 
-  void peer(int id, boolean heard, NodeStatus status, boolean etcdRuns, NodeReport report) {
-    peers.put(id, new PeerReports.Peer(info(id, status, etcdRuns), heard, report));
+  void peer(int id, boolean reachable, NodeStatus status, boolean etcdRuns, NodeReport report) {
+    peers.put(id, new PeerReports.Peer(info(id, status, etcdRuns), reachable, report));
   }
 
   static NodeInfo info(int id, NodeStatus status, boolean etcdRuns) {
@@ -84,7 +84,7 @@ final class SampleCluster {
   }
 
   /** The node has told this of its machine. */
-  void machine(int id, boolean heard, String zone, MachineInfo.Tenure tenure) {
+  void machine(int id, boolean reachable, String zone, MachineInfo.Tenure tenure) {
     NodeInfo was = info(id, NodeStatus.RUNNING, true);
     NodeInfo info =
         new NodeInfo(
@@ -109,7 +109,7 @@ final class SampleCluster {
             was.vitals(),
             Optional.of(new MachineInfo("", zone, tenure, List.of(), false)),
             Optional.empty());
-    peers.put(id, new PeerReports.Peer(info, heard, NodeReport.NONE));
+    peers.put(id, new PeerReports.Peer(info, reachable, NodeReport.NONE));
   }
 
   /** Its machine is off. */

@@ -19,7 +19,7 @@ final class Losses {
   private static final Duration WITHOUT_THEM = Duration.ofSeconds(3);
 
   /** Longer than a client waits for an answer. */
-  static final Duration UNTIL_ALL_HEARD = Duration.ofSeconds(2);
+  static final Duration UNTIL_ALL_SEEN = Duration.ofSeconds(2);
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Pattern STORED = Pattern.compile("stored up to revision (\\d+)");
@@ -43,7 +43,7 @@ final class Losses {
           ChaosNode.powerOff(left);
           Waits.pass(WITHOUT_THEM);
           ChaosNode.powerOff(dead);
-          Waits.pass(UNTIL_ALL_HEARD);
+          Waits.pass(UNTIL_ALL_SEEN);
           history(scene).interrupt();
           dead.forEach(ChaosNode::wipe);
           scene.members().forEach(ChaosNode::run);

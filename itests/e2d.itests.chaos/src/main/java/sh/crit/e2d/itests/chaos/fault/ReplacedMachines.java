@@ -57,7 +57,9 @@ final class ReplacedMachines {
     }
   }
 
-  /** With the short timeout of the other faults, any silent member would be removed in time. */
+  /**
+   * With the short timeout of the other faults, any unreachable member would be removed in time.
+   */
   private static void useDefaultTimeout(Scene scene) {
     String before = scene.cluster().get(TIMEOUT);
     scene.cluster().set(TIMEOUT, "5m");
@@ -90,7 +92,7 @@ final class ReplacedMachines {
     long safe = Losses.expectLoss(scene);
     Waits.pass(Losses.ON_ALL_DISKS);
     scene.cluster().fleet().terminate(dead);
-    Waits.pass(Losses.UNTIL_ALL_HEARD);
+    Waits.pass(Losses.UNTIL_ALL_SEEN);
     scene.stage().clients().history().interrupt();
     scene.step(
         "a majority replaced",

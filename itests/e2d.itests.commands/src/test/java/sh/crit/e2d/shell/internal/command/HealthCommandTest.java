@@ -27,7 +27,7 @@ class HealthCommandTest {
     services.add(Nodes.class, nodes);
     nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
     nodes.all.add(NodeHealthView.of("1e5", SampleViews.health(false)));
-    nodes.all.add(NodeHealthView.silent("gamma", "cannot be reached; last heard 40 s ago"));
+    nodes.all.add(NodeHealthView.unresponsive("gamma", "cannot be reached; last heard 40 s ago"));
   }
 
   private CommandResult<?> ask(String line) throws CommandFailure {

@@ -181,11 +181,11 @@ class ControlServerTest {
   }
 
   @Test
-  void dropsSilentClients() throws Exception {
+  void dropsUnresponsiveClients() throws Exception {
     server.close();
     server = ControlServer.open(files, this::conversation, new Limits(1, 300, 2_000));
-    try (Client silent = new Client(path)) {
-      assertEquals(-1, silent.reply().exitCode());
+    try (Client unresponsive = new Client(path)) {
+      assertEquals(-1, unresponsive.reply().exitCode());
     }
     await().ignoreExceptions().until(() -> Client.run(path, false, "status").exitCode() == 0);
   }

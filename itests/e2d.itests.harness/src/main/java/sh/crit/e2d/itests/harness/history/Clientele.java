@@ -18,7 +18,7 @@ public final class Clientele implements AutoCloseable {
   private final History history = new History();
   private final List<EtcdConnection> endpoints;
   private final Duration lease;
-  private final boolean silent;
+  private final boolean unresponsive;
   private Optional<Load> busy = Optional.empty();
   private Optional<LockHolder> lock = Optional.empty();
   private Optional<WatchClient> watch = Optional.empty();
@@ -28,16 +28,16 @@ public final class Clientele implements AutoCloseable {
    *
    * @param lease the life of the lock's lease
    */
-  public Clientele(List<EtcdConnection> endpoints, boolean silent, Duration lease) {
+  public Clientele(List<EtcdConnection> endpoints, boolean unresponsive, Duration lease) {
     this.endpoints = endpoints;
     this.lease = lease;
-    this.silent = silent;
+    this.unresponsive = unresponsive;
     start();
   }
 
   /** Starts the writers and readers again after {@link #stop}. */
   public void start() {
-    busy = silent ? Optional.empty() : Optional.of(load());
+    busy = unresponsive ? Optional.empty() : Optional.of(load());
   }
 
   private Load load() {

@@ -30,7 +30,7 @@ final class WatchClient implements AutoCloseable {
   private final List<EtcdConnection> endpoints;
   private final WatchedEvents events;
   private final Repeater keeper;
-  private volatile long heardNanos;
+  private volatile long lastSeenNanos;
   private WatchStream stream;
   private int at;
 
@@ -43,14 +43,14 @@ final class WatchClient implements AutoCloseable {
   }
 
   private void keep() {
-    boolean stalled = isBehind() && Waits.since(heardNanos).compareTo(SILENCE) > 0;
+    boolean stalled = isBehind() && Waits.since(lastSeenNanos).compareTo(SILENCE) > 0;
     if (stream != null && !stream.ended && !stalled) {
       return;
     }
     if (stream != null) {
       stream.end();
     }
-    heardNanos = System.nanoTime();
+    lastSeenNanos = System.nanoTime();
     EtcdConnection member = endpoints.get(at++ % endpoints.size());
     try {
       stream = member.call(channel -> new WatchStream(member, channel));
@@ -103,7 +103,7 @@ final class WatchClient implements AutoCloseable {
       if (ended) {
         return;
       }
-      heardNanos = System.nanoTime();
+      lastSeenNanos = System.nanoTime();
       for (Event event : response.getEventsList()) {
         events.add(event.getKv().getKey().toStringUtf8(), event.getKv().getModRevision());
       }

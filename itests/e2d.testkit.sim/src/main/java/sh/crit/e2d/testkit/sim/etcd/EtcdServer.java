@@ -24,7 +24,7 @@ public final class EtcdServer implements Raft.Outside {
   private final long nonce;
 
   /** Finds members that a newcomer does not have in its log yet. */
-  private final Map<Long, String> heardFrom = new TreeMap<>();
+  private final Map<Long, String> seenFrom = new TreeMap<>();
 
   private MemberData data;
   private Raft raft;
@@ -155,7 +155,7 @@ public final class EtcdServer implements Raft.Outside {
     if (raft.membership().wasRemoved(from.memberId())) {
       net.network.send(Channel.PEER, node(), from.node(), from::removed);
     } else if (to == memberId()) {
-      heardFrom.put(from.memberId(), from.host.peerUrl());
+      seenFrom.put(from.memberId(), from.host.peerUrl());
       if (data.base == null && message instanceof RaftMessage.Append) {
         // A newcomer gets the leader's database, with whatever is wrong in it.
         data.version(from.data.version());
@@ -176,7 +176,7 @@ public final class EtcdServer implements Raft.Outside {
     raft.membership()
         .listed(to)
         .map(ListedMember::peerUrl)
-        .or(() -> Optional.ofNullable(heardFrom.get(to)))
+        .or(() -> Optional.ofNullable(seenFrom.get(to)))
         .ifPresent(url -> net.send(this, url, to, message));
   }
 

@@ -11,11 +11,11 @@ final class LogReplication {
   private static final class Progress {
     private int match;
     private int next;
-    private long heardAt;
+    private long seenAt;
 
-    Progress(int next, long heardAt) {
+    Progress(int next, long seenAt) {
       this.next = next;
-      this.heardAt = heardAt;
+      this.seenAt = seenAt;
     }
   }
 
@@ -50,17 +50,17 @@ final class LogReplication {
     }
   }
 
-  boolean quorumHeard(RaftMembership membership, long withinNanos) {
-    int heard = 0;
+  boolean quorumSeen(RaftMembership membership, long withinNanos) {
+    int reachable = 0;
     for (ListedMember listed : membership.listedMembers()) {
       Progress progress = others.get(listed.id());
       boolean own = listed.id() == data.memberId;
-      boolean lately = progress != null && world.now() - progress.heardAt <= withinNanos;
+      boolean lately = progress != null && world.now() - progress.seenAt <= withinNanos;
       if (!listed.learner() && (own || lately)) {
-        heard++;
+        reachable++;
       }
     }
-    return heard >= membership.quorum();
+    return reachable >= membership.quorum();
   }
 
   void broadcast(RaftMembership membership) {
@@ -88,12 +88,12 @@ final class LogReplication {
   }
 
   /** Handles an answer; returns whether there is more to send. */
-  boolean heard(long from, RaftMessage.AppendReply reply) {
+  boolean reachable(long from, RaftMessage.AppendReply reply) {
     Progress progress = others.get(from);
     if (progress == null) {
       return false;
     }
-    progress.heardAt = world.now();
+    progress.seenAt = world.now();
     if (reply.matches()) {
       progress.match = Math.max(progress.match, reply.index());
       progress.next = progress.match + 1;

@@ -42,7 +42,7 @@ final class Raft {
   private Role role = Role.FOLLOWER;
   private long leader;
   private long electionAt;
-  private long heardAt = Long.MIN_VALUE;
+  private long seenAt = Long.MIN_VALUE;
   private int pendingMembership;
 
   Raft(World world, MemberData data, Outside outside) {
@@ -85,7 +85,7 @@ final class Raft {
   /** Called at short intervals. */
   void tick() {
     if (role == Role.LEADER) {
-      if (!replication.quorumHeard(membership, ELECTION)) {
+      if (!replication.quorumSeen(membership, ELECTION)) {
         follow(data.term, 0);
         return;
       }
@@ -208,7 +208,7 @@ final class Raft {
 
   /** A member that hears a leader refuses pre-votes. */
   private boolean isLed() {
-    return role == Role.LEADER || (leader != 0 && world.now() - heardAt < ELECTION);
+    return role == Role.LEADER || (leader != 0 && world.now() - seenAt < ELECTION);
   }
 
   private static boolean isHypothetical(RaftMessage message) {
@@ -251,7 +251,7 @@ final class Raft {
     }
     role = Role.FOLLOWER;
     leader = from;
-    heardAt = world.now();
+    seenAt = world.now();
     postpone();
     if (data.base == null) {
       data.base = append.base();
@@ -293,7 +293,7 @@ final class Raft {
     if (role != Role.LEADER || reply.term() != data.term) {
       return;
     }
-    boolean more = replication.heard(from, reply);
+    boolean more = replication.reachable(from, reply);
     int before = data.commit;
     commit(replication.committable(membership));
     if (outside.stopped()) {

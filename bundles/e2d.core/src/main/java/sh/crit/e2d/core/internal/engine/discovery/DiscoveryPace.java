@@ -44,10 +44,10 @@ public final class DiscoveryPace {
       Set<HostPort> reachable,
       Set<HostPort> discovered,
       Set<CloudMachine> machines) {
-    static Circumstances of(Observation seen, List<NodeInfo> heard) {
+    static Circumstances of(Observation seen, List<NodeInfo> reachable) {
       return new Circumstances(
           seen.cluster().value().isPresent(),
-          heard.stream().map(NodeInfo::gossip).collect(Collectors.toSet()),
+          reachable.stream().map(NodeInfo::gossip).collect(Collectors.toSet()),
           Set.copyOf(seen.peers().discovered().value().orElse(List.of())),
           Set.copyOf(seen.peers().platform().machines().value().orElse(List.of())));
     }
@@ -67,14 +67,14 @@ public final class DiscoveryPace {
    *
    * @param waits whether this node is short of its goal, or misses a member
    */
-  public void follow(Observation seen, List<NodeInfo> heard, boolean waits, long now) {
+  public void follow(Observation seen, List<NodeInfo> reachable, boolean waits, long now) {
     if (waits || lastSeen.isEmpty()) {
       waitedNanos = now;
     }
     // A cluster that was healthy in between reacts to a repeated failure as fast as to the first.
     long kept = now - waitedNanos > BURST_NANOS ? BURST_NANOS : REPEAT_NANOS;
     lastSeen.values().removeIf(nanos -> now - nanos > kept);
-    if (lastSeen.put(Circumstances.of(seen, heard), now) == null) {
+    if (lastSeen.put(Circumstances.of(seen, reachable), now) == null) {
       changedNanos = now;
     }
     slow = now - changedNanos > BURST_NANOS;

@@ -173,14 +173,14 @@ public final class PlatformPoller {
     machines.refresh();
   }
 
-  public void poll(EngineConfig config, EngineState at, boolean memberUnheard) {
+  public void poll(EngineConfig config, EngineState at, boolean memberUnseen) {
     if (platform.isEmpty()) {
       return;
     }
     Turnover turnover = at.decision().memory().turnover();
     boolean settled =
         (at.isAtGoal() || turnover.holds(Turnover.Condition.STANDING_BY))
-            && !memberUnheard
+            && !memberUnseen
             && !turnover.holds(Turnover.Condition.NOTICE)
             && report().lists(self);
     Set<String> owners = ownerMachines(at.seen());

@@ -60,14 +60,17 @@ final class ClusterPoller {
   }
 
   void poll(
-      Duration interval, boolean running, Optional<DataDescriptor> data, List<PeerSighting> heard) {
+      Duration interval,
+      boolean running,
+      Optional<DataDescriptor> data,
+      List<PeerSighting> reachable) {
     fact().value().ifPresent(lastVoter::settleIfAlone);
     List<Member> members = members();
     boolean serves = fact().value().filter(c -> c.endpoint().equals(clientUrl)).isPresent();
     hasServed = running && (hasServed || serves);
     boolean wasLate = running && fact().problem().equals(clientUrl + ": no answer in time");
     boolean reconnects = wasLate || (hasServed && !serves);
-    if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, heard).isEmpty()) {
+    if (!knowsMember && !Endpoints.of(running, clientUrl, members, data, reachable).isEmpty()) {
       // The readings so far had no member to ask, so there is no reason to pause after them.
       knowsMember = true;
       watch.refresh();
@@ -77,7 +80,9 @@ final class ClusterPoller {
         () ->
             Endpoints.withOwn(
                 readAfter(
-                    members, Endpoints.of(running, clientUrl, members, data, heard), reconnects),
+                    members,
+                    Endpoints.of(running, clientUrl, members, data, reachable),
+                    reconnects),
                 running,
                 data,
                 clientUrl));

@@ -16,8 +16,11 @@ public final class CompetingNodes {
   private CompetingNodes() {}
 
   /** The nodes heard at that time or later. */
-  public static List<NodeInfo> heardSince(long nanos, List<PeerSighting> sightings) {
-    return sightings.stream().filter(s -> s.heardNanos() >= nanos).map(PeerSighting::info).toList();
+  public static List<NodeInfo> seenSince(long nanos, List<PeerSighting> sightings) {
+    return sightings.stream()
+        .filter(s -> s.lastSeenNanos() >= nanos)
+        .map(PeerSighting::info)
+        .toList();
   }
 
   /**

@@ -19,7 +19,7 @@ public final class Endpoints {
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(6);
 
   /** All endpoints share one deadline, so those of replaced machines must not pile up. */
-  private static final int LAST_HEARD = 5;
+  private static final int LAST_SEEN = 5;
 
   private Endpoints() {}
 
@@ -74,14 +74,15 @@ public final class Endpoints {
       String ownUrl,
       List<Member> members,
       Optional<DataDescriptor> data,
-      List<PeerSighting> heard) {
+      List<PeerSighting> reachable) {
     Set<String> found = new LinkedHashSet<>();
     if (running) {
       found.add(ownUrl);
     }
-    long lately = heard.stream().mapToLong(PeerSighting::heardNanos).max().orElse(0) - LATELY_NANOS;
-    heard.stream()
-        .filter(s -> s.heardNanos() >= lately)
+    long lately =
+        reachable.stream().mapToLong(PeerSighting::lastSeenNanos).max().orElse(0) - LATELY_NANOS;
+    reachable.stream()
+        .filter(s -> s.lastSeenNanos() >= lately)
         .map(PeerSighting::info)
         .filter(NodeInfo::etcdRunning)
         .map(NodeInfo::clientUrl)
@@ -89,12 +90,12 @@ public final class Endpoints {
         .forEach(found::add);
     members.forEach(m -> found.addAll(m.clientUrls()));
     data.ifPresent(d -> d.members().forEach(m -> found.addAll(m.clientUrls())));
-    heard.stream()
+    reachable.stream()
         .filter(s -> members.isEmpty() && s.info().etcdRunning())
-        .sorted(Comparator.comparingLong(PeerSighting::heardNanos).reversed())
+        .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos).reversed())
         .map(s -> s.info().clientUrl())
         .distinct()
-        .limit(LAST_HEARD)
+        .limit(LAST_SEEN)
         .forEach(found::add);
     if (!running) {
       found.remove(ownUrl);

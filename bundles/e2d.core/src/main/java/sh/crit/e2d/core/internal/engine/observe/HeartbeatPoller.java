@@ -39,14 +39,14 @@ final class HeartbeatPoller {
   }
 
   /** Asks the members if it is time to. */
-  void poll(Optional<ClusterReading> cluster, Optional<DataDescriptor> own, List<Member> unheard) {
+  void poll(Optional<ClusterReading> cluster, Optional<DataDescriptor> own, List<Member> unseen) {
     long self = own.filter(DataDescriptor::isIntact).map(DataDescriptor::memberId).orElse(0L);
     boolean leads = cluster.filter(c -> self != 0 && c.leaderId() == self).isPresent();
-    if ((!leads && unheard.isEmpty()) || asking || scheduler.nanos() < nextNanos) {
+    if ((!leads && unseen.isEmpty()) || asking || scheduler.nanos() < nextNanos) {
       return;
     }
     List<Member> others =
-        (leads ? cluster.get().members() : unheard).stream().filter(m -> m.id() != self).toList();
+        (leads ? cluster.get().members() : unseen).stream().filter(m -> m.id() != self).toList();
     long clusterId =
         cluster
             .map(ClusterReading::clusterId)

@@ -43,14 +43,14 @@ public final class MemberNames {
    * question are no obstacle.
    *
    * @param peerUrl the new address of this node's member
-   * @param heard the nodes that are present
+   * @param reachable the nodes that are present
    * @throws E2dException REFUSED_FOR_NOW with the names, and the nodes that cannot resolve them
    */
   public static void require(
-      Questions questions, String peerUrl, List<Member> members, List<NodeInfo> heard)
+      Questions questions, String peerUrl, List<Member> members, List<NodeInfo> reachable)
       throws E2dException {
     List<NodeInfo> others =
-        heard.stream()
+        reachable.stream()
             .filter(p -> !p.peerUrl().equals(peerUrl))
             .filter(p -> members.stream().anyMatch(m -> m.isAt(p.peerUrl())))
             .toList();

@@ -58,7 +58,7 @@ public final class MemberNodes {
   }
 
   /** The last message of another member's node, however old it is. */
-  public Optional<NodeInfo> lastHeard(Member member) {
+  public Optional<NodeInfo> lastSeen(Member member) {
     return sighting(member).map(PeerSighting::info);
   }
 
@@ -67,7 +67,7 @@ public final class MemberNodes {
         .filter(s -> !isSelf(member) && holds(s.info(), member))
         .max(
             Comparator.comparing((PeerSighting s) -> member.isAt(s.info().peerUrl()))
-                .thenComparingLong(PeerSighting::heardNanos));
+                .thenComparingLong(PeerSighting::lastSeenNanos));
   }
 
   private boolean holds(NodeInfo node, Member member) {
@@ -77,7 +77,7 @@ public final class MemberNodes {
 
   /** All nodes that were heard lately, whatever data they have. */
   public Stream<NodeInfo> present() {
-    return CompetingNodes.heardSince(presentSince, at.seen().peers().sightings()).stream();
+    return CompetingNodes.seenSince(presentSince, at.seen().peers().sightings()).stream();
   }
 
   /** The other members' nodes that were heard lately. */
@@ -87,7 +87,7 @@ public final class MemberNodes {
 
   private Optional<NodeInfo> presentAs(Member member) {
     return sighting(member)
-        .filter(s -> s.heardNanos() >= presentSince)
+        .filter(s -> s.lastSeenNanos() >= presentSince)
         .map(PeerSighting::info)
         .filter(node -> node.data().isOf(cluster));
   }

@@ -56,7 +56,7 @@ public final class Observer {
   private final StoreReading storeReading = new StoreReading();
   private EtcdProcessState process;
   private boolean readsBackups;
-  private boolean memberUnheard;
+  private boolean memberUnseen;
   private boolean waits = true;
   private boolean ownerLives;
 
@@ -182,7 +182,7 @@ public final class Observer {
     Fact<StoreStanding> standing = owner.standing(config, state, data.fact());
     rereadAfterOwner(standing);
     platform.follow(standing, data.fact(), cluster.fact().value().isPresent());
-    List<PeerSighting> heard = parts.gossip().sightings();
+    List<PeerSighting> reachable = parts.gossip().sightings();
     Observation seen =
         new Observation(
             self,
@@ -191,7 +191,7 @@ public final class Observer {
             state,
             new Observation.Peers(
                 discovered.fact(),
-                process.running() ? offers.believed(heard, state, config) : heard,
+                process.running() ? offers.believed(reachable, state, config) : reachable,
                 heartbeat.heartbeats(),
                 successors.signs(standing, owner.outranked(), owner.isStartedFirst()),
                 platform.report()),
@@ -201,7 +201,7 @@ public final class Observer {
             parts.scheduler().wallClock().toEpochMilli());
     pace.limitTo(platform.waitingInterval());
     if (pace.isLimited()) {
-      pace.follow(seen, parts.heard(), waits, parts.scheduler().nanos());
+      pace.follow(seen, parts.reachable(), waits, parts.scheduler().nanos());
     }
     return seen;
   }
@@ -284,7 +284,7 @@ public final class Observer {
     boolean nothingElse =
         data.fact().value().filter(DataDescriptor::isAbsent).isPresent()
             && cluster.fact().value().isEmpty()
-            && parts.heard().stream().noneMatch(p -> p.status() == NodeStatus.RUNNING);
+            && parts.reachable().stream().noneMatch(p -> p.status() == NodeStatus.RUNNING);
     readsBackups = !process.running() && (majorityLost || nothingElse);
     if (readsBackups && !config.backupUrl().isEmpty()) {
       backup.poll(STORE, () -> askStore(config));
@@ -308,18 +308,18 @@ public final class Observer {
         process.running(),
         data.fact().value(),
         parts.gossip().sightings());
-    List<NodeInfo> heard = parts.heard();
-    List<Member> unheard =
+    List<NodeInfo> reachable = parts.reachable();
+    List<Member> unseen =
         cluster.members().stream()
             .filter(m ->
-                !m.isAt(config.peerUrl()) && heard.stream().noneMatch(p -> m.isAt(p.peerUrl())))
+                !m.isAt(config.peerUrl()) && reachable.stream().noneMatch(p -> m.isAt(p.peerUrl())))
             .toList();
     heartbeat.poll(
-        cluster.fact().value(), data.fact().value().filter(any -> process.running()), unheard);
+        cluster.fact().value(), data.fact().value().filter(any -> process.running()), unseen);
     pollBackup(config, majorityLost);
     data.fact().value().ifPresent(own -> discovery.members(own.members(), config.gossip().port()));
-    memberUnheard = !unheard.isEmpty();
-    waits = !atGoal || memberUnheard;
+    memberUnseen = !unseen.isEmpty();
+    waits = !atGoal || memberUnseen;
     Duration usual = waits ? DiscoveryPace.BUSY : DiscoveryPace.IDLE;
     discovered.poll(usual, waits ? pace.stretch(usual) : usual, discovery::ask);
   }
@@ -328,7 +328,7 @@ public final class Observer {
   public void pollAfter(EngineConfig config, EngineState at) {
     successors.poll(config, at);
     owner.poll(config, at);
-    platform.poll(config, at, memberUnheard);
+    platform.poll(config, at, memberUnseen);
   }
 
   public OwnerPoller owner() {

@@ -64,19 +64,19 @@ public final class RestoreOffers {
   }
 
   /** What the peers say, without the orders that this node's running etcd has not confirmed. */
-  List<PeerSighting> believed(List<PeerSighting> heard, NodeState state, EngineConfig config) {
+  List<PeerSighting> believed(List<PeerSighting> reachable, NodeState state, EngineConfig config) {
     if (parts.gossip().state().secured()) {
-      return heard;
+      return reachable;
     }
     List<Rewind> offers =
-        heard.stream()
+        reachable.stream()
             .flatMap(peer -> peer.info().rewind().stream())
             .filter(offer -> !offer.decided() && state.rewind().filter(offer::isSame).isEmpty())
             .toList();
     if (offers.isEmpty()) {
       confirmed.reset(Fact.Unknown.failed("no restore was requested", "gossip", 0));
       warned = false;
-      return heard;
+      return reachable;
     }
     confirmed.poll(INTERVAL, () -> confirm(offers, config));
     List<Rewind> real = confirmed.fact().value().orElse(List.of());
@@ -87,7 +87,7 @@ public final class RestoreOffers {
           "a restore command received by gossip is ignored until etcd"
               + " confirms it; set caKey to authenticate gossip");
     }
-    return heard.stream()
+    return reachable.stream()
         .map(peer ->
             peer.info().rewind().filter(doubtful::contains).isPresent() ? withoutOrder(peer) : peer)
         .toList();
@@ -133,6 +133,6 @@ public final class RestoreOffers {
             was.vitals(),
             was.machine(),
             was.owner()),
-        peer.heardNanos());
+        peer.lastSeenNanos());
   }
 }

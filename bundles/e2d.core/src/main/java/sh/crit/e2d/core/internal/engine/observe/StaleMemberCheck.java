@@ -18,17 +18,17 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
  */
 public final class StaleMemberCheck {
   private final MemberProbe probe;
-  private final List<NodeInfo> heard;
+  private final List<NodeInfo> reachable;
 
   /**
    * Checks the current state.
    *
-   * @param heard the nodes heard lately; messages from the member's peer URL came from an earlier
-   *     instance of this node
+   * @param reachable the nodes heard lately; messages from the member's peer URL came from an
+   *     earlier instance of this node
    */
-  public StaleMemberCheck(MemberProbe probe, List<NodeInfo> heard) {
+  public StaleMemberCheck(MemberProbe probe, List<NodeInfo> reachable) {
     this.probe = probe;
-    this.heard = heard;
+    this.reachable = reachable;
   }
 
   /**
@@ -40,7 +40,7 @@ public final class StaleMemberCheck {
    */
   public void confirm(ClusterReading now, Member listed) throws E2dException {
     Optional<NodeInfo> holder =
-        heard.stream().filter(p -> holds(p, now.clusterId(), listed)).findFirst();
+        reachable.stream().filter(p -> holds(p, now.clusterId(), listed)).findFirst();
     if (holder.isPresent()) {
       throw doubt(
           listed, "node " + holder.get().name() + " at " + holder.get().gossip() + " has its data");

@@ -67,15 +67,15 @@ public final class SuccessorPoller {
       }
       return;
     }
-    List<HostPort> unheard = unheard(at.seen());
+    List<HostPort> unseen = unseen(at.seen());
     if (since.isEmpty() || (!answered && at.seen().peers().discovered().value().isPresent())) {
       since = OptionalLong.of(parts.scheduler().nanos());
       loading.restart();
     }
     answered |= at.seen().peers().discovered().value().isPresent();
-    addresses.keySet().retainAll(unheard);
+    addresses.keySet().retainAll(unseen);
     int peerPort = MemberNames.address(config.peerUrl()).port();
-    for (HostPort address : unheard) {
+    for (HostPort address : unseen) {
       addresses
           .computeIfAbsent(address, any -> new FactPoller<>(parts.scheduler(), "a probe", onNews))
           .poll(INTERVAL, () -> parts.discovery().probe(address, peerPort));
@@ -89,14 +89,15 @@ public final class SuccessorPoller {
   }
 
   /** Whether discovery has answered, and all the nodes that it names have been heard. */
-  public static boolean hasHeardAll(Observation seen) {
-    return seen.peers().discovered().value().isPresent() && unheard(seen).isEmpty();
+  public static boolean hasSeenAll(Observation seen) {
+    return seen.peers().discovered().value().isPresent() && unseen(seen).isEmpty();
   }
 
-  private static List<HostPort> unheard(Observation seen) {
-    List<HostPort> heard = seen.peers().sightings().stream().map(s -> s.info().gossip()).toList();
+  private static List<HostPort> unseen(Observation seen) {
+    List<HostPort> reachable =
+        seen.peers().sightings().stream().map(s -> s.info().gossip()).toList();
     return seen.peers().discovered().value().orElse(List.of()).stream()
-        .filter(address -> !address.equals(seen.self().gossip()) && !heard.contains(address))
+        .filter(address -> !address.equals(seen.self().gossip()) && !reachable.contains(address))
         .limit(MAX_ADDRESSES)
         .toList();
   }

@@ -92,7 +92,7 @@ record Claimants(EngineConfig config, EngineState at, OwnerParts parts, MemberNo
       return Optional.of(own());
     }
     return nodes
-        .lastHeard(member)
+        .lastSeen(member)
         .map(this::hostOf)
         .or(() ->
             member.peerUrls().stream()

@@ -215,7 +215,7 @@ public final class OwnerPoller {
       saveDue |= awaitsQuorum;
       loading.restart();
     } else if (listeningSince.isPresent()) {
-      long pause = loading.take(!SuccessorPoller.hasHeardAll(at.seen()));
+      long pause = loading.take(!SuccessorPoller.hasSeenAll(at.seen()));
       listeningSince = OptionalLong.of(listeningSince.getAsLong() + pause);
     }
     if (!etcd.adopted() || hasListened(at)) {

@@ -109,7 +109,7 @@ final class OwnerTurns {
 
   /** The last verdict, unless the store has been silent since. */
   Fact<StoreStanding> current() {
-    if (!isSilent()) {
+    if (!isUnresponsive()) {
       return last;
     }
     return Fact.Unknown.failed(
@@ -122,7 +122,7 @@ final class OwnerTurns {
     return last.value().filter(s -> s.verdict() == verdict).isPresent();
   }
 
-  private boolean isSilent() {
+  private boolean isUnresponsive() {
     long now = scheduler.nanos();
     return now - answeredNanos > (begun ? HANGING : UNASKED).toNanos()
         || now - failingSince.orElse(now) > FAILING.toNanos();
@@ -160,7 +160,7 @@ final class OwnerTurns {
   }
 
   private boolean isAwaited() {
-    return !isSilent()
+    return !isUnresponsive()
         && last.value()
             .map(s -> s.verdict() == Verdict.ASKING || s.finding() == Finding.UNLISTED)
             .orElse(true);

@@ -98,7 +98,7 @@ public final class RestartPermits {
         .map(others -> new RestartPermit(data.clusterId(), data.memberId(), peerUrl, others));
   }
 
-  /** Empty unless the node of each member is heard. */
+  /** Empty unless the node of each member is reachable. */
   private static Optional<List<RestartPermit.Other>> others(
       Observation seen, ClusterReading cluster, Member me) {
     List<RestartPermit.Other> others = new ArrayList<>();

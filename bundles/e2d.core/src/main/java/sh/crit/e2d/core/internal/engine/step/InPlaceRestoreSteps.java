@@ -43,7 +43,7 @@ final class InPlaceRestoreSteps {
     // After the decision no etcd may acknowledge anything, including this node's.
     parts.process().stop(StepRunner.STOP_TIMEOUT);
     if (!before.get().decided()) {
-      confirm(rewind, parts.heard());
+      confirm(rewind, parts.reachable());
     }
     run.save(run.state().withoutPromises().withRewind(Optional.of(rewind)).withHeldData(false));
     confirmData(rewind, parts.data().inspect());
@@ -56,14 +56,14 @@ final class InPlaceRestoreSteps {
    *
    * @throws E2dException PRECONDITION_FAILED, naming a member that has not
    */
-  static void confirm(Rewind rewind, List<NodeInfo> heard) throws E2dException {
-    if (heard.stream().anyMatch(p -> isDecidedAt(p, rewind))) {
+  static void confirm(Rewind rewind, List<NodeInfo> reachable) throws E2dException {
+    if (reachable.stream().anyMatch(p -> isDecidedAt(p, rewind))) {
       return;
     }
     for (String member : rewind.members()) {
       boolean accepted =
           member.equals(rewind.initiator())
-              || heard.stream().anyMatch(p -> accepts(p, member, rewind));
+              || reachable.stream().anyMatch(p -> accepts(p, member, rewind));
       if (!accepted) {
         throw refused("the node at " + member + " is no longer ready for the restore");
       }

@@ -69,7 +69,7 @@ final class MembershipSteps {
             lease ->
                 turn.during(() -> {
                   if (lease.equals(ClusterChangeLock.NO_LEASE)) {
-                    turn.requireFree(parts.heard(), staying(step), false);
+                    turn.requireFree(parts.reachable(), staying(step), false);
                   }
                   action.perform(step, run);
                   return step;
@@ -94,14 +94,14 @@ final class MembershipSteps {
     parts.discovery().confirmAddress();
     List<Member> members = confirm(add).members();
     TlsMembers.require(parts.cluster(), add.peerUrl(), members);
-    MemberNames.require(parts.questions(), add.peerUrl(), members, parts.heard());
+    MemberNames.require(parts.questions(), add.peerUrl(), members, parts.reachable());
     JoiningVersion.require(parts.cluster(), parts.process().program()::versionToJoin, members);
     return parts.cluster().addLearner(endpoints(add), add.peerUrl(), CHANGE_DEADLINE);
   }
 
   private void updateAddress(Step.UpdateAddress update) throws E2dException {
     ClusterReading now = confirm(update);
-    MemberNames.require(parts.questions(), update.peerUrl(), now.members(), parts.heard());
+    MemberNames.require(parts.questions(), update.peerUrl(), now.members(), parts.reachable());
     parts
         .cluster()
         .readdress(endpoints(update), update.memberId(), update.peerUrl(), CHANGE_DEADLINE);
@@ -119,7 +119,7 @@ final class MembershipSteps {
 
   private void removeStale(Step.RemoveStale remove) throws E2dException {
     ClusterReading now = confirm(remove);
-    new StaleMemberCheck(MemberProbe.of(parts, now.clusterId()), parts.heard())
+    new StaleMemberCheck(MemberProbe.of(parts, now.clusterId()), parts.reachable())
         .confirm(now, remove.member());
     parts.cluster().remove(endpoints(remove), remove.member().id(), CHANGE_DEADLINE);
   }
@@ -177,7 +177,7 @@ final class MembershipSteps {
     if (now.leaderId() != evict.basis().leaderId()) {
       throw doubt(evict, "another member leads the cluster now");
     }
-    if (evict.dead() && isHeard(evict.member(), now.clusterId())) {
+    if (evict.dead() && isReachable(evict.member(), now.clusterId())) {
       throw doubt(evict, "its node is present again");
     }
     if (evict.dead() && MemberProbe.of(parts, now.clusterId()).answers(evict.member())) {
@@ -189,8 +189,8 @@ final class MembershipSteps {
    * Whether a node in gossip has the member's data, or may have it because it uses the member's
    * address.
    */
-  private boolean isHeard(Member member, long cluster) {
-    return parts.heard().stream()
+  private boolean isReachable(Member member, long cluster) {
+    return parts.reachable().stream()
         .anyMatch(p ->
             p.data().isOf(cluster, member.id())
                 || (member.isAt(p.peerUrl()) && (p.etcdRunning() || !p.data().isAbsent())));

@@ -100,7 +100,7 @@ final class RecoverySteps {
    */
   private boolean isMajorityHere(DataDescriptor own) {
     List<DataDescriptor> copies =
-        Stream.concat(Stream.of(own), parts.heard().stream().map(NodeInfo::data)).toList();
+        Stream.concat(Stream.of(own), parts.reachable().stream().map(NodeInfo::data)).toList();
     List<Member> voters = own.members().stream().filter(m -> !m.learner()).toList();
     long here =
         voters.stream()
@@ -134,7 +134,7 @@ final class RecoverySteps {
       throw EngineErrors.dataChanged(
           "the data has changed since the command was run; etcd was not started");
     }
-    Optional<String> rival = CompetingNodes.fresher(now, alone.peerUrl(), parts.heard());
+    Optional<String> rival = CompetingNodes.fresher(now, alone.peerUrl(), parts.reachable());
     if (rival.isPresent()) {
       throw EngineErrors.dataChanged(rival.get());
     }

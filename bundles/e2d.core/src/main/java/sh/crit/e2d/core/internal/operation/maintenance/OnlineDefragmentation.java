@@ -37,12 +37,14 @@ public final class OnlineDefragmentation {
   List<Member> voters(CurrentCluster cluster) throws E2dException {
     List<Member> all = cluster.reading().members().stream().filter(m -> !m.learner()).toList();
     List<Member> answering = all.stream().filter(cluster::answers).toList();
-    List<Member> silent = all.stream().filter(m -> !answering.contains(m)).toList();
-    if (silent.isEmpty() || (!answering.isEmpty() && isFull(answering.get(0)))) {
+    List<Member> unresponsive = all.stream().filter(m -> !answering.contains(m)).toList();
+    if (unresponsive.isEmpty() || (!answering.isEmpty() && isFull(answering.get(0)))) {
       return answering;
     }
     throw NodeControl.refused(
-        "no answer from " + CurrentCluster.labels(silent) + "; wait until all voters are healthy");
+        "no answer from "
+            + CurrentCluster.labels(unresponsive)
+            + "; wait until all voters are healthy");
   }
 
   private boolean isFull(Member member) throws E2dException {

@@ -219,19 +219,19 @@ public final class NodeControl {
   }
 
   /**
-   * The nodes heard lately. The last message of a silent node does not count: it may be the reason
-   * for the operation.
+   * The nodes heard lately. The last message of an unreachable node does not count: it may be the
+   * reason for the operation.
    */
   public List<NodeInfo> present() throws E2dException {
-    return CompetingNodes.heardSince(oldestPresence(), seen().peers().sightings());
+    return CompetingNodes.seenSince(oldestPresence(), seen().peers().sightings());
   }
 
   /** The last messages of the nodes that are silent now, the longest silent first. */
-  public List<NodeInfo> silent() throws E2dException {
+  public List<NodeInfo> unresponsive() throws E2dException {
     long oldest = oldestPresence();
     return seen().peers().sightings().stream()
-        .filter(s -> s.heardNanos() < oldest)
-        .sorted(Comparator.comparingLong(PeerSighting::heardNanos))
+        .filter(s -> s.lastSeenNanos() < oldest)
+        .sorted(Comparator.comparingLong(PeerSighting::lastSeenNanos))
         .map(PeerSighting::info)
         .toList();
   }

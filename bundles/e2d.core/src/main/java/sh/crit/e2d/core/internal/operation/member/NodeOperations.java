@@ -189,7 +189,7 @@ public final class NodeOperations {
   /** A member that is listed at this address may run on another node. */
   private void requireNoOtherHolder(CurrentCluster cluster, Member listed) throws E2dException {
     Optional<String> holder =
-        Stream.concat(control.present().stream(), control.silent().stream())
+        Stream.concat(control.present().stream(), control.unresponsive().stream())
             .filter(p -> p.data().isOf(cluster.reading().clusterId(), listed.id()))
             .filter(p -> !p.peerUrl().equals(control.config().peerUrl()))
             .map(p -> "node " + p.name() + " at " + p.gossip() + " has its data")

@@ -114,8 +114,8 @@ public final class RollingChange {
     try {
       return Optional.of(control.cluster());
     } catch (E2dException e) {
-      boolean silent = e.code() == ErrorCode.NO_QUORUM || e.code() == ErrorCode.UNREACHABLE;
-      if (silent && isOnlyMember(seen)) {
+      boolean unresponsive = e.code() == ErrorCode.NO_QUORUM || e.code() == ErrorCode.UNREACHABLE;
+      if (unresponsive && isOnlyMember(seen)) {
         return Optional.empty();
       }
       throw e;
@@ -139,14 +139,14 @@ public final class RollingChange {
                 () -> NodeControl.refused("this node is not a member of the running cluster"));
     cluster.requireNoneLeaving(control.present(), own);
     List<Member> answering = cluster.healthyVotersBut(own);
-    List<Member> silent =
+    List<Member> unresponsive =
         cluster.reading().members().stream()
             .filter(m -> !m.learner() && m.id() != own.id() && !answering.contains(m))
             .toList();
-    if (!silent.isEmpty()) {
+    if (!unresponsive.isEmpty()) {
       throw NodeControl.refused(
           "no answer from "
-              + CurrentCluster.labels(silent)
+              + CurrentCluster.labels(unresponsive)
               + "; etcd is restarted only while all other voters are healthy");
     }
     long voters = cluster.reading().voters();

@@ -130,9 +130,9 @@ final class RolloutSurvey implements AutoCloseable {
     return peers;
   }
 
-  /** A pause outlasts a restart, so the last word of a silent node counts. */
+  /** A pause outlasts a restart, so the last word of an unreachable node counts. */
   private List<String> paused() throws E2dException {
-    List<NodeInfo> oldestFirst = new ArrayList<>(control.silent());
+    List<NodeInfo> oldestFirst = new ArrayList<>(control.unresponsive());
     oldestFirst.addAll(control.present());
     Map<String, Stance> stances = new HashMap<>();
     oldestFirst.forEach(node -> stances.put(node.name(), node.stance().orElse(Stance.ACTIVE)));

@@ -83,7 +83,7 @@ public final class RecoverOperation {
   private DataDescriptor usableData(Observation seen) throws E2dException {
     DataDescriptor own =
         seen.etcd().running() && seen.etcd().data().value().isEmpty()
-            ? ofSilentEtcd()
+            ? ofUnresponsiveEtcd()
             : NodeControl.data(seen);
     if (!own.isIntact()) {
       throw NodeControl.refused("there is no intact data on this node");
@@ -101,7 +101,7 @@ public final class RecoverOperation {
    * An etcd that has started without a quorum does not answer, so its files are read. As for any
    * running etcd, the term of the last entry counts as unknown.
    */
-  private DataDescriptor ofSilentEtcd() {
+  private DataDescriptor ofUnresponsiveEtcd() {
     DataDescriptor read = parts.data().inspect();
     return new DataDescriptor(
         read.state(),
@@ -129,7 +129,7 @@ public final class RecoverOperation {
 
   private List<String> effects(Observation seen, DataDescriptor own) throws E2dException {
     List<String> effects = new ArrayList<>();
-    silentHolders(own).forEach(p -> effects.add(mayBeFresher(p)));
+    unreachableHolders(own).forEach(p -> effects.add(mayBeFresher(p)));
     effects.add(extent(seen, own));
     effects.add("all later writes are lost");
     effects.addAll(parts.restorer().effectsOnClients(List.of()));
@@ -169,9 +169,9 @@ public final class RecoverOperation {
   }
 
   /** The newest message from each address, unless a node is present there again. */
-  private List<NodeInfo> silentHolders(DataDescriptor own) throws E2dException {
+  private List<NodeInfo> unreachableHolders(DataDescriptor own) throws E2dException {
     Map<HostPort, NodeInfo> last = new LinkedHashMap<>();
-    for (NodeInfo peer : control.silent()) {
+    for (NodeInfo peer : control.unresponsive()) {
       if (peer.data().isOf(own.clusterId()) && !wasRemoved(peer.data(), own)) {
         last.put(peer.gossip(), peer);
       }

@@ -150,7 +150,7 @@ class DiscoveryPaceTest {
 
   @Test
   void aNewNodeBringsBackTheUsualPace() {
-    bench.heard("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
     assertEquals(1, pass(1));
     assertEquals(12, pass(60));
   }
@@ -158,7 +158,7 @@ class DiscoveryPaceTest {
   @Test
   void aNodeInACrashLoopCountsAsOneChange() {
     for (int i = 0; i < 4; i++) {
-      bench.heard("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
+      bench.reachable("n2", 2, Duration.ZERO, false, DataDescriptor.absent());
       int asked = pass(48);
       assertTrue(i < 2 || asked == 2, asked + " requests");
     }

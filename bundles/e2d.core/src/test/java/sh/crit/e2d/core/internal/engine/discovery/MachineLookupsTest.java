@@ -91,7 +91,7 @@ class MachineLookupsTest {
   }
 
   @Test
-  void aRunningMachineIsLookedUpAgainWhenItsNodeFallsSilent() {
+  void aRunningMachineIsLookedUpAgainWhenItsNodeFallsUnreachable() {
     assertFalse(waitsAfter(1, State.RUNNING));
     follow(Verdict.FREE, LISTED);
     assertEquals(List.of("a", "b"), lookups.report().pending());

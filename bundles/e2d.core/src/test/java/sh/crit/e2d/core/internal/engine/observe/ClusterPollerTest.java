@@ -40,7 +40,7 @@ class ClusterPollerTest {
   void readsOnceAsSoonAsAMemberIsKnown() {
     assertEquals(List.of(), poll(false));
 
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.absent());
 
     assertEquals(List.of(OTHER), poll(false));
     assertEquals(List.of(), poll(false));

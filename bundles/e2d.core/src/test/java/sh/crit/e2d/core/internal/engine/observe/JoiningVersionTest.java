@@ -74,7 +74,7 @@ class JoiningVersionTest {
   }
 
   @Test
-  void silentMembersDoNotCount() {
+  void unreachableMembersDoNotCount() {
     bench.etcds.answering = Set.of();
 
     assertDoesNotThrow(() -> require("3.6.17"));

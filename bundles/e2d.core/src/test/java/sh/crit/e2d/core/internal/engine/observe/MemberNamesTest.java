@@ -42,8 +42,8 @@ class MemberNamesTest {
   void answer() {
     bench.etcds.reading = Optional.of(reading);
     bench.etcds.answering = Set.of(1L, 2L);
-    bench.heard("n1", 1, Duration.ofSeconds(1), true, DataDescriptor.absent());
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, DataDescriptor.absent());
+    bench.reachable("n1", 1, Duration.ofSeconds(1), true, DataDescriptor.absent());
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, DataDescriptor.absent());
   }
 
   private Exception run(Step step) {
@@ -74,7 +74,7 @@ class MemberNamesTest {
   }
 
   @Test
-  void silentNodesAndEarlierVersionsAreNoObstacle() {
+  void unreachableNodesAndEarlierVersionsAreNoObstacle() {
     assertNull(run(new Step.UpdateAddress(reading, 1, "http://n3.lan:2380")));
     assertEquals(Map.of(1L, "http://n3.lan:2380"), bench.etcds.readdressed);
   }

@@ -58,20 +58,20 @@ class StaleMemberCheckTest {
 
   @Test
   void refusesWhileAnotherNodeHasTheData() {
-    bench.heard("n3", 4, NOW, true, dataOf(0xc1, 3));
+    bench.reachable("n3", 4, NOW, true, dataOf(0xc1, 3));
     refusedOver("node n3 at 10.0.0.4:7980 has its data");
   }
 
   @Test
   void ignoresDataOfOtherMembers() {
-    bench.heard("n2", 2, NOW, true, dataOf(0xc1, 2));
-    bench.heard("n6", 6, NOW, true, dataOf(0xc2, 3));
+    bench.reachable("n2", 2, NOW, true, dataOf(0xc1, 2));
+    bench.reachable("n6", 6, NOW, true, dataOf(0xc2, 3));
     removed();
   }
 
   @Test
   void ignoresMessagesFromBeforeTheDataWasLost() {
-    bench.heard("n3", 3, NOW, true, dataOf(0xc1, 3));
+    bench.reachable("n3", 3, NOW, true, dataOf(0xc1, 3));
     removed();
   }
 

@@ -30,7 +30,7 @@ class HealingStepsTest {
   }
 
   @Test
-  void onlyTheSameProcessIsAbortedAndOnlyIfItIsStillSilent() {
+  void onlyTheSameProcessIsAbortedAndOnlyIfItIsStillUnresponsive() {
     bench.running = true;
     run(new Step.AbortEtcd(6, OWN));
     bench.etcds.answering = Set.of(1L);
@@ -106,7 +106,7 @@ class HealingStepsTest {
     bench.etcds.reading = Optional.of(reading);
     bench.etcds.blocked = Set.of(3L);
     bench.lock.full = true;
-    bench.heard("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
+    bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
     bench.questions.answers.put("n2 restarting ", "true");
     run(new Step.RemoveUseless(reading, voter(3)));
     assertEquals(List.of(), bench.etcds.removed);

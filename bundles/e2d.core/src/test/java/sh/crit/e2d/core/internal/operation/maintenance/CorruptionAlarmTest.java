@@ -49,10 +49,10 @@ class CorruptionAlarmTest {
   }
 
   @Test
-  void aSilentMemberIsWaitedForOnlyIfItsEtcdRuns() {
+  void anUnreachableMemberIsWaitedForOnlyIfItsEtcdRuns() {
     bench.etcds.answering = Set.of(1L, 2L);
     bench.etcds.blocked = Set.of(3L);
-    bench.heard("n3", 3, Duration.ZERO, true, DataDescriptor.unknown(""));
+    bench.reachable("n3", 3, Duration.ZERO, true, DataDescriptor.unknown(""));
     assertFalse(disarms());
     bench.sightings.clear();
     assertTrue(disarms());

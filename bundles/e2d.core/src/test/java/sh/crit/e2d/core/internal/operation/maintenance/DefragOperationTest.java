@@ -39,7 +39,7 @@ class DefragOperationTest {
     bench.etcds.answering = Set.of(1L, 2L, 3L, 4L);
     members(voter(1), voter(2), voter(3));
     for (int node : List.of(2, 3)) {
-      bench.heard("n" + node, node, Duration.ofSeconds(1), true, Observations.intact(false));
+      bench.reachable("n" + node, node, Duration.ofSeconds(1), true, Observations.intact(false));
       bench.questions.answers.put("n" + node + " defrag check", "");
       bench.questions.answers.put("n" + node + " defrag run", "done");
     }

@@ -32,14 +32,14 @@ class PodUpdatesTest {
   private final List<String> evicted = new ArrayList<>();
   private Set<String> outdated = Set.of("p-0", "p-1", "p-2");
   private int replicas = 3;
-  private boolean silent;
+  private boolean unresponsive;
   private boolean losesEvictions;
   private Runnable underLock = () -> {};
 
   private final class Pods implements Orchestrator {
     @Override
     public Optional<PodSet> read(Query query) throws E2dException {
-      failIf(silent);
+      failIf(unresponsive);
       bench.lock.claim.ifPresent(claim -> underLock.run());
       List<Pod> pods =
           Stream.of("p-0", "p-1", "p-2")
@@ -59,8 +59,8 @@ class PodUpdatesTest {
     bench.name = "p-1";
     bench.running = true;
     bench.orchestrator = Optional.of(new Pods());
-    bench.heard("p-2", 2, Duration.ZERO, true, Observations.intact(false));
-    bench.heard("p-0", 3, Duration.ZERO, true, Observations.intact(false));
+    bench.reachable("p-2", 2, Duration.ZERO, true, Observations.intact(false));
+    bench.reachable("p-0", 3, Duration.ZERO, true, Observations.intact(false));
     bench.etcds.reading = Optional.of(cluster(member(1), member(2), member(3)));
     bench.etcds.answering = Set.of(1L, 2L, 3L);
   }
@@ -140,8 +140,8 @@ class PodUpdatesTest {
   }
 
   @Test
-  void etcdRestartsWhileKubernetesIsSilent() throws E2dException {
-    silent = true;
+  void etcdRestartsWhileKubernetesIsUnresponsive() throws E2dException {
+    unresponsive = true;
     assertTrue(bench.operation(Operation.Kind.RESTART, "").done());
     assertEquals(1, bench.pods.warnings().size());
   }

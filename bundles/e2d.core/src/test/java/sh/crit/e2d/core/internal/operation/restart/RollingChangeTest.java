@@ -29,7 +29,7 @@ class RollingChangeTest {
 
   RollingChangeTest() {
     bench.running = true;
-    bench.heard("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
     runs(Set.of(1L, 2L, 3L), voter(2), voter(1), voter(3));
   }
 
@@ -108,7 +108,7 @@ class RollingChangeTest {
   void anUnhealthyVoterCountsOnlyWhileItServesReadsAndGetsNoLeadership() throws Exception {
     runs(Set.of(1L, 2L, 3L), voter(1), voter(2), voter(3));
     bench.sightings.clear();
-    bench.heardVitals =
+    bench.seenVitals =
         new Vitals(
             Vitals.Timers.DEFAULT,
             new Vitals.Disk(2, 9000, ""),
@@ -118,7 +118,7 @@ class RollingChangeTest {
             Vitals.Crashes.NONE,
             List.of(),
             Vitals.Comparison.NONE);
-    bench.heard("n2", 2, Duration.ZERO, true, Observations.intact(false));
+    bench.reachable("n2", 2, Duration.ZERO, true, Observations.intact(false));
     bench.etcds.blocked = Set.of(2L);
     assertRefused("", "no answer from n2");
 

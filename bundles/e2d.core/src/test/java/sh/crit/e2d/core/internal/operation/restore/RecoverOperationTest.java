@@ -59,7 +59,7 @@ class RecoverOperationTest {
   @Test
   void planSaysThatARunningEtcdIsComparedLater() throws Exception {
     etcdRunsWithoutQuorum();
-    bench.heard("n2", 2, LATELY, false, data(2, 3, 90));
+    bench.reachable("n2", 2, LATELY, false, data(2, 3, 90));
 
     String plan = String.join("\n", bench.plan(Operation.Kind.RECOVER, "n1"));
 
@@ -112,7 +112,7 @@ class RecoverOperationTest {
   @Test
   void comparesTheLogAfterEtcdStopped() throws Exception {
     etcdRunsWithoutQuorum();
-    bench.heard("n2", 2, LATELY, false, data(2, 3, 94));
+    bench.reachable("n2", 2, LATELY, false, data(2, 3, 94));
 
     List<String> done = bench.operation(Operation.Kind.RECOVER, "n1").effects();
 
@@ -123,7 +123,7 @@ class RecoverOperationTest {
   @Test
   void findsFresherDataElsewhereAfterEtcdStopped() {
     etcdRunsWithoutQuorum();
-    bench.heard("n2", 2, LATELY, false, data(2, 3, 96));
+    bench.reachable("n2", 2, LATELY, false, data(2, 3, 96));
 
     assertEquals(
         "n2 holds more recent data (entry 96 of term 3); run the command there", refusal());
@@ -132,25 +132,25 @@ class RecoverOperationTest {
 
   @Test
   void laterTermBeatsLongerLog() {
-    bench.heard("n2", 2, LATELY, false, data(2, 4, 7));
+    bench.reachable("n2", 2, LATELY, false, data(2, 4, 7));
 
     assertTrue(refusal().contains("entry 7 of term 4"));
   }
 
   @Test
   void lowerMemberIdWinsBetweenEqualCopies() throws Exception {
-    bench.heard("n0", 2, LATELY, false, data(0, 3, 95));
+    bench.reachable("n0", 2, LATELY, false, data(0, 3, 95));
     assertTrue(refusal().contains("n0 holds the same data"));
 
     bench.sightings.clear();
-    bench.heard("n2", 2, LATELY, false, data(2, 3, 95));
+    bench.reachable("n2", 2, LATELY, false, data(2, 3, 95));
     bench.operation(Operation.Kind.RECOVER, "n1");
     assertEquals(1, bench.launches.size());
   }
 
   @Test
   void refusesIfAnotherNodeHasACopyOfTheMember() {
-    bench.heard("n4", 4, LATELY, false, data(1, 3, 90));
+    bench.reachable("n4", 4, LATELY, false, data(1, 3, 90));
 
     assertTrue(refusal().contains("n4 at http://10.0.0.4:2380 holds data of the same member"));
   }
@@ -163,32 +163,32 @@ class RecoverOperationTest {
     bench.onDisk =
         new DataDescriptor(
             DataDescriptor.State.INTACT, 0xc1, 1, "n1", 3, 3, 28, 20, List.of(listed), "");
-    bench.heard("n1", 4, LATELY, true, data(1, 0, 69));
+    bench.reachable("n1", 4, LATELY, true, data(1, 0, 69));
 
     assertTrue(refusal().contains("etcd runs on n1"));
   }
 
   @Test
   void refusesBesideARunningEtcdOrUnknownData() {
-    bench.heard("n2", 2, LATELY, true, data(2, 0, 3));
+    bench.reachable("n2", 2, LATELY, true, data(2, 0, 3));
     assertTrue(refusal().contains("etcd runs on n2"));
 
     bench.sightings.clear();
-    bench.heard("n3", 3, LATELY, false, DataDescriptor.unknown("being read"));
+    bench.reachable("n3", 3, LATELY, false, DataDescriptor.unknown("being read"));
     assertTrue(refusal().contains("the data of n3 is not known at the moment"));
   }
 
   @Test
   void refusesBesideANodeOlderThanThePreviousRelease() {
-    bench.heardOwner = Optional.empty();
-    bench.heard("n2", 2, LATELY, false, data(2, 3, 90));
+    bench.seenOwner = Optional.empty();
+    bench.reachable("n2", 2, LATELY, false, data(2, 3, 90));
 
     assertTrue(refusal().contains("n2 at 10.0.0.2:7980 runs an e2d older than 1.1.0"));
   }
 
   @Test
   void ignoresEarlierInstancesOfThisNode() throws Exception {
-    bench.heard("n1", 1, LATELY, true, data(1, 0, 99));
+    bench.reachable("n1", 1, LATELY, true, data(1, 0, 99));
 
     bench.operation(Operation.Kind.RECOVER, "n1");
 
@@ -197,15 +197,15 @@ class RecoverOperationTest {
 
   @Test
   void planLeavesOutAMemberThatWasRemovedLongAgo() throws Exception {
-    bench.heard("n9", 9, LONG_AGO, true, data(9, 0, 17));
+    bench.reachable("n9", 9, LONG_AGO, true, data(9, 0, 17));
 
     assertTrue(bench.plan(Operation.Kind.RECOVER, "n1").get(0).startsWith("cluster "));
   }
 
   @Test
   void planStartsWithUnreachableCopies() throws Exception {
-    bench.heard("n3", 3, LONG_AGO, true, data(3, 0, 99));
-    bench.heard("n2", 2, LONG_AGO, false, data(2, 3, 90));
+    bench.reachable("n3", 3, LONG_AGO, true, data(3, 0, 99));
+    bench.reachable("n2", 2, LONG_AGO, false, data(2, 3, 90));
 
     List<String> plan = bench.plan(Operation.Kind.RECOVER, "n1");
 
@@ -222,7 +222,7 @@ class RecoverOperationTest {
   @Test
   void refusesWhileTheClusterHasAQuorum() {
     bench.etcds.reading = Optional.of(BenchEtcds.cluster(BenchEtcds.voter(2)));
-    bench.heard("n2", 2, LATELY, true, data(2, 0, 3));
+    bench.reachable("n2", 2, LATELY, true, data(2, 0, 3));
 
     assertTrue(refusal().contains("the cluster has a quorum, so nothing is lost"));
   }

@@ -47,9 +47,9 @@ class RestoreOperationTest {
     bench.etcds.answering = Set.of(1L, 2L, 3L);
   }
 
-  private void othersAreHeard() {
-    bench.heard("n2", 2, LATELY, true, member(2));
-    bench.heard("n3", 3, LATELY, true, member(3));
+  private void othersAreSeen() {
+    bench.reachable("n2", 2, LATELY, true, member(2));
+    bench.reachable("n3", 3, LATELY, true, member(3));
   }
 
   private static DataDescriptor member(long id) {
@@ -68,7 +68,7 @@ class RestoreOperationTest {
 
   @Test
   void thePlanTellsOfABackupThatIsLargerThanTheQuota() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     assertFalse(bench.plan(Kind.RESTORE, "b7").toString().contains("quota"));
 
     bench.etcds.files.put(1L, new DatabaseFile(1000, 1000, 4000));
@@ -78,7 +78,7 @@ class RestoreOperationTest {
 
   @Test
   void thePlanGoesByAQuotaThatWaitsForARestart() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.program.difference =
         new EtcdProgram.Difference(List.of("with --quota-backend-bytes=4000"), List.of());
     assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("the quota is 3.9 KiB"));
@@ -86,7 +86,7 @@ class RestoreOperationTest {
 
   @Test
   void theFlagsNeedNotSuitTheEarlierEtcdOfTheBackup() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.backups.etcdVersion = "3.4.37";
     bench.program.refusing = List.of("3.4.37");
     String plan = bench.plan(Kind.RESTORE, "b7").toString();
@@ -95,7 +95,7 @@ class RestoreOperationTest {
 
   @Test
   void makesAPlanAlthoughItsOwnEtcdCannotTellTheQuota() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.running = false;
     bench.etcds.answering = Set.of(2L, 3L);
 
@@ -105,8 +105,8 @@ class RestoreOperationTest {
 
   @Test
   void refusesBesideANodeOlderThanThePreviousRelease() {
-    bench.heardOwner = Optional.empty();
-    othersAreHeard();
+    bench.seenOwner = Optional.empty();
+    othersAreSeen();
 
     assertTrue(refusal().contains("upgrade all nodes to 1.1.0 first"));
   }
@@ -114,17 +114,17 @@ class RestoreOperationTest {
   /** A paused node would not stop its etcd for a restore. */
   @Test
   void requiresAllMembersToBeActive() {
-    bench.heard("n2", 2, LATELY, true, member(2));
-    bench.heard("n3", 3, LATELY, true, member(3), Optional.of(Stance.PAUSED));
+    bench.reachable("n2", 2, LATELY, true, member(2));
+    bench.reachable("n3", 3, LATELY, true, member(3), Optional.of(Stance.PAUSED));
     assertTrue(refusal().contains("node n3 is paused; e2d resume there first"));
 
     bench.sightings.clear();
-    bench.heard("n2", 2, LATELY, true, member(2), Optional.of(Stance.LEFT));
-    bench.heard("n3", 3, LATELY, true, member(3));
+    bench.reachable("n2", 2, LATELY, true, member(2), Optional.of(Stance.LEFT));
+    bench.reachable("n3", 3, LATELY, true, member(3));
     assertTrue(refusal().contains("node n2 is leaving, or has left; e2d resume there first"));
 
     bench.sightings.clear();
-    othersAreHeard();
+    othersAreSeen();
     bench.state = bench.state.withStance(Stance.PAUSED);
     assertTrue(refusal().contains("this node is paused; e2d resume first"));
   }
@@ -185,7 +185,7 @@ class RestoreOperationTest {
 
   @Test
   void aPlainBackupIsOnlyReadAfterAPlanThatSaidSo() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
 
     bench.backups.problem = "failed its test; it also " + BackupProblems.NOT_ENCRYPTED;
 
@@ -198,13 +198,13 @@ class RestoreOperationTest {
   /** A node whose etcd has just started knows its data only from etcd's first answer. */
   @Test
   void waitsForTheFirstAnswerOfItsEtcd() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.onDisk = DataDescriptor.absent();
     bench.etcds.answering = Set.of(2L, 3L);
     assertTrue(refusal().contains("could not be read (no answer); try again later"));
 
     bench.sightings.clear();
-    othersAreHeard();
+    othersAreSeen();
     bench.duringPause(() -> bench.etcds.answering = Set.of(1L, 2L, 3L));
     bench.operation(Kind.RESTORE, "b7", true);
 
@@ -213,7 +213,7 @@ class RestoreOperationTest {
 
   @Test
   void onPlainGossipTheLockStaysAsProofOfTheOperation() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.securedGossip = false;
 
     assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("gossip is not secured"));
@@ -228,7 +228,7 @@ class RestoreOperationTest {
 
   @Test
   void onPlainGossipAnOperationCountsOnlyWithItsLock() {
-    bench.heard("n2", 2, LATELY, true, member(2), ACCEPTED);
+    bench.reachable("n2", 2, LATELY, true, member(2), ACCEPTED);
     assertTrue(believesTheOperation());
 
     bench.securedGossip = false;
@@ -241,7 +241,7 @@ class RestoreOperationTest {
 
   @Test
   void withoutALockOnlyAnOpenOrFencedClusterObeysPlainGossip() {
-    bench.heard("n2", 2, LATELY, true, member(2), ACCEPTED);
+    bench.reachable("n2", 2, LATELY, true, member(2), ACCEPTED);
     bench.securedGossip = false;
     bench.etcds.problems = List.of("etcdserver: no leader");
     assertFalse(believesTheOperation());
@@ -262,7 +262,7 @@ class RestoreOperationTest {
 
   @Test
   void anOperationThatTheOthersCouldNotCheckIsRefused() {
-    othersAreHeard();
+    othersAreSeen();
     bench.securedGossip = false;
     bench.lock.full = true;
 
@@ -276,8 +276,8 @@ class RestoreOperationTest {
 
   @Test
   void ignoresNodesThatAreNotMembers() throws Exception {
-    othersAreHeard();
-    bench.heard("n9", 9, LATELY, false, DataDescriptor.absent(), Optional.of(Stance.LEFT));
+    othersAreSeen();
+    bench.reachable("n9", 9, LATELY, false, DataDescriptor.absent(), Optional.of(Stance.LEFT));
 
     bench.operation(Kind.RESTORE, "b7", true);
 
@@ -286,7 +286,7 @@ class RestoreOperationTest {
 
   @Test
   void savesTheOfferAfterVerifyingTheBackup() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
 
     bench.operation(Kind.RESTORE, "b7", true);
 
@@ -305,7 +305,7 @@ class RestoreOperationTest {
 
   @Test
   void planNamesWhatIsLost() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
 
     String plan = String.join("\n", bench.plan(Kind.RESTORE, "b7", true).effects());
 
@@ -317,7 +317,7 @@ class RestoreOperationTest {
 
   @Test
   void damagedBackupStopsNoEtcd() {
-    othersAreHeard();
+    othersAreSeen();
     bench.backups.unproven =
         Optional.of(new E2dException(ErrorCode.SNAPSHOT_DAMAGED, "core", "b7", "it is cut off"));
 
@@ -330,8 +330,8 @@ class RestoreOperationTest {
   /** Each member has its own store, key and disk, and the cluster stays down without it. */
   @Test
   void memberThatCouldNotRestoreStopsNoEtcd() {
-    othersAreHeard();
-    bench.heard("n9", 9, LATELY, false, DataDescriptor.absent());
+    othersAreSeen();
+    bench.reachable("n9", 9, LATELY, false, DataDescriptor.absent());
     bench.backups.unready =
         Optional.of(new E2dException(ErrorCode.PRECONDITION_FAILED, "core", "n3", "n3: no room"));
 
@@ -346,11 +346,11 @@ class RestoreOperationTest {
 
   @Test
   void requiresAllMembers() {
-    bench.heard("n2", 2, LATELY, true, member(2));
+    bench.reachable("n2", 2, LATELY, true, member(2));
     String refused = refusal();
     assertTrue(refused.startsWith("n3") || refused.contains(" n3"), refused);
 
-    othersAreHeard();
+    othersAreSeen();
     bench.etcds.answering = Set.of(1L, 3L);
     refused = refusal();
     assertTrue(refused.contains("n2") && refused.contains("not answering"), refused);
@@ -362,7 +362,7 @@ class RestoreOperationTest {
 
   @Test
   void refusesWithoutBackups() {
-    othersAreHeard();
+    othersAreSeen();
     bench.preChangeBackup.configured = false;
 
     assertTrue(refusal().contains("snapshot.file is not set"));
@@ -370,7 +370,7 @@ class RestoreOperationTest {
 
   @Test
   void refusesWhileARestoreIsInProgress() throws Exception {
-    othersAreHeard();
+    othersAreSeen();
     bench.operation(Kind.RESTORE, "b7", true);
 
     E2dException e =
@@ -424,7 +424,7 @@ class RestoreOperationTest {
   @Test
   void resumeKeepsTheRestoreWhileItsInitiatorIsPresent() throws Exception {
     bench.state = bench.state.withRewind(Optional.of(ACCEPTED));
-    bench.heard("n2", 2, LATELY, true, member(2), ACCEPTED);
+    bench.reachable("n2", 2, LATELY, true, member(2), ACCEPTED);
 
     String done = bench.operation(Kind.RESUME, "").effects().get(0);
 

@@ -142,10 +142,11 @@ final class Instances {
    * Describes the instances that were read, the members of groups, and those of the silent ones
    * that are terminated.
    */
-  List<CloudMachine> machines(List<GroupInstance> members, Set<String> silent) throws E2dException {
+  List<CloudMachine> machines(List<GroupInstance> members, Set<String> unresponsive)
+      throws E2dException {
     Map<String, CloudMachine> machines = new LinkedHashMap<>();
     found.forEach((id, instance) -> machines.put(id, instance.machine(false)));
-    readKnown(Stream.concat(members.stream().map(GroupInstance::id), silent.stream()));
+    readKnown(Stream.concat(members.stream().map(GroupInstance::id), unresponsive.stream()));
     for (GroupInstance member : members) {
       Instance instance = found.get(member.id());
       if (member.isWarmed()) {
@@ -158,7 +159,7 @@ final class Instances {
       }
     }
     for (Instance instance : found.values()) {
-      if (silent.contains(instance.id()) && instance.state().equals("terminated")) {
+      if (unresponsive.contains(instance.id()) && instance.state().equals("terminated")) {
         machines.put(instance.id(), CloudMachine.gone(instance.id()));
       }
     }

@@ -127,7 +127,7 @@ class AwsEnvironmentTest {
   /** A packet that does not reach a container is lost silently. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void givesUpOnASilentMetadataService() {
+  void givesUpOnAnUnresponsiveMetadataService() {
     CountDownLatch noise = new CountDownLatch(1);
     cloud.metadata.silence = noise;
     try {

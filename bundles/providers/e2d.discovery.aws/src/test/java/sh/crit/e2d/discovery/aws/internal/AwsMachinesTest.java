@@ -19,9 +19,9 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Readiness;
 import sh.crit.e2d.testkit.cloud.FakeAws;
 
 class AwsMachinesTest extends InGroup {
-  private static List<CloudMachine> machines(DiscoveryProvider provider, String... silent)
+  private static List<CloudMachine> machines(DiscoveryProvider provider, String... unresponsive)
       throws E2dException {
-    return provider.machines(QUERY, Set.of(silent)).orElseThrow();
+    return provider.machines(QUERY, Set.of(unresponsive)).orElseThrow();
   }
 
   @ParameterizedTest

@@ -212,7 +212,7 @@ class DnsAddressesTest extends DiscoveryContract {
     @Test
     void theNextOneAnswers() throws Exception {
       try (FakeDns dead = new FakeDns()) {
-        dead.silent = true;
+        dead.unresponsive = true;
         dns.records.add(address("etcd.example.", "10.0.0.1"));
         configure(dead.address() + "," + dns.address(), "");
 
@@ -222,7 +222,7 @@ class DnsAddressesTest extends DiscoveryContract {
 
     @Test
     void allOfThemTogetherHaveTheDeadline() {
-      dns.silent = true;
+      dns.unresponsive = true;
       configure(dns.address(), "a.example,b.example,c.example,d.example,e.example,f.example");
 
       E2dException e = assertThrows(E2dException.class, () -> provider.discover(of("etcd", 7)));

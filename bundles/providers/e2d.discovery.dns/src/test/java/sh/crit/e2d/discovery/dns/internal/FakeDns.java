@@ -40,7 +40,7 @@ final class FakeDns implements AutoCloseable {
   volatile int failingType;
 
   /** Whether UDP requests get no answer. */
-  volatile boolean silent;
+  volatile boolean unresponsive;
 
   /**
    * The maximum number of records over UDP; like Consul, it does not mark the answer as truncated.
@@ -101,7 +101,7 @@ final class FakeDns implements AutoCloseable {
       DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
       udp.receive(packet);
       asked.incrementAndGet();
-      if (silent) {
+      if (unresponsive) {
         continue;
       }
       Message question = new Message(Arrays.copyOf(packet.getData(), packet.getLength()));

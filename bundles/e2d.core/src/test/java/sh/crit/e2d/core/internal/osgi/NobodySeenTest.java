@@ -13,7 +13,7 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** After a move to another network, or new leases of DHCP for all nodes. */
-class NobodyHeardTest {
+class NobodySeenTest {
   private long nanos = 7;
 
   @ParameterizedTest
@@ -21,9 +21,9 @@ class NobodyHeardTest {
   void reportsAddressesWhereNobodyAnswers(String type, String place) throws Exception {
     HostPort own = new HostPort("10.0.0.9", 7980);
     HostPort other = new HostPort("10.0.0.2", 7980);
-    List<PeerSighting> heard = new ArrayList<>();
+    List<PeerSighting> reachable = new ArrayList<>();
     ProviderDiscovery providers =
-        new ProviderDiscovery(() -> nanos, () -> 1, () -> {}, () -> List.of(own), () -> heard);
+        new ProviderDiscovery(() -> nanos, () -> 1, () -> {}, () -> List.of(own), () -> reachable);
     providers.select(type, Map.of(), 7980);
     providers.add(type, query -> DiscoveryProvider.Answer.of(List.of(own, other)));
     providers.ask();
@@ -37,7 +37,7 @@ class NobodyHeardTest {
                 + place),
         providers.warnings());
 
-    heard.add(new PeerSighting(null, nanos));
+    reachable.add(new PeerSighting(null, nanos));
     assertEquals(List.of(), providers.warnings());
   }
 }

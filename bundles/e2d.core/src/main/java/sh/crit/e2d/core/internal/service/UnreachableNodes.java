@@ -10,26 +10,26 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /** Finds members whose etcd answers while their e2d does not. */
-final class SilentNodes {
+final class UnreachableNodes {
   /** Longer than a restart of e2d by systemd. */
   private static final long GRACE_NANOS = Duration.ofSeconds(15).toNanos();
 
-  private SilentNodes() {}
+  private UnreachableNodes() {}
 
   /** One warning for each such member. A node that has just started has not heard everyone yet. */
   static List<String> warnings(EngineState snapshot, List<MemberView> members) {
     if (snapshot.atNanos() - snapshot.decision().memory().startedNanos() < GRACE_NANOS) {
       return List.of();
     }
-    List<NodeInfo> heard =
+    List<NodeInfo> reachable =
         snapshot.seen().peers().sightings().stream()
-            .filter(sighting -> snapshot.atNanos() - sighting.heardNanos() < GRACE_NANOS)
+            .filter(sighting -> snapshot.atNanos() - sighting.lastSeenNanos() < GRACE_NANOS)
             .map(PeerSighting::info)
             .toList();
     return members.stream()
         .filter(member -> member.answers() && member.stance().isEmpty())
         .filter(member -> !isAt(member, snapshot.seen().self().peerUrl()))
-        .filter(member -> heard.stream().noneMatch(node -> runs(node, member)))
+        .filter(member -> reachable.stream().noneMatch(node -> runs(node, member)))
         .map(member ->
             "e2d on "
                 + member.name()
