@@ -46,9 +46,9 @@ import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -103,7 +103,7 @@ public final class OperationBench {
 
   public final BenchBackups backups = new BenchBackups();
   public final BenchLock lock = new BenchLock();
-  public final BenchProgram program = new BenchProgram(etcds, () -> running);
+  public final BenchBinaryManager binaryManager = new BenchBinaryManager(etcds, () -> running);
   public final BenchSafeguard preChangeBackup = new BenchSafeguard();
   public final BenchQuestions questions = new BenchQuestions();
   public final List<String> progress = new ArrayList<>();
@@ -372,12 +372,12 @@ public final class OperationBench {
 
     @Override
     public String version() {
-      return launches.isEmpty() ? etcds.version : program.version;
+      return launches.isEmpty() ? etcds.version : binaryManager.version;
     }
 
     @Override
-    public EtcdProgram program() {
-      return program;
+    public BinaryManager binaryManager() {
+      return binaryManager;
     }
 
     @Override

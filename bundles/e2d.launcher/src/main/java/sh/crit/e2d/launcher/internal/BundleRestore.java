@@ -75,7 +75,7 @@ final class BundleRestore {
    * @throws E2dException with one line; nothing was changed then
    */
   BundleReport run(Call call, Path config) throws E2dException {
-    if (call.flag("--config").filter(ProgramContext.STANDARD_INPUT::equals).isPresent()) {
+    if (call.flag("--config").filter(OfflineContext.STANDARD_INPUT::equals).isPresent()) {
       throw refused(
           ErrorCode.BAD_USAGE, "restore --bundle writes the configuration; give -c a FILE");
     }
@@ -173,7 +173,7 @@ final class BundleRestore {
             call.flag("--host"),
             call.flag("--peers"),
             dataDir,
-            config.equals(ProgramContext.SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
+            config.equals(OfflineContext.SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
             store
                 .map(at -> at.resolve(RecoveryFiles.STORE_NAME).toUri().toString())
                 .orElseGet(former::store));
@@ -287,7 +287,7 @@ final class BundleRestore {
               + checked.host()
               + ")");
     }
-    boolean service = plan.config().equals(ProgramContext.SYSTEM_WIDE) && owner.equals("e2d");
+    boolean service = plan.config().equals(OfflineContext.SYSTEM_WIDE) && owner.equals("e2d");
     next.add(
         "start every node, which restores the backup: "
             + (service ? "systemctl enable --now e2d" : "e2d start -c " + plan.config()));

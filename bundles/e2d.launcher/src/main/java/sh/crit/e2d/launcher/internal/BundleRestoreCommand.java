@@ -20,7 +20,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
       "--data-dir DIR: with --bundle: the data directory (as installed, or as before)",
       "--keep-store: with --bundle: restores from the original backup store, and keeps using it"
     })
-record BundleRestoreCommand(ProgramContext context) implements ProgramCommand {
+record BundleRestoreCommand(OfflineContext context) implements OfflineCommand {
 
   @Override
   public int run(Call call) throws E2dException {
@@ -29,7 +29,7 @@ record BundleRestoreCommand(ProgramContext context) implements ProgramCommand {
       return new RemoteCommands(context).ask(call);
     }
     ProcessEnvironment around = context.around();
-    Path file = call.flag("--config").map(around::resolve).orElse(ProgramContext.SYSTEM_WIDE);
+    Path file = call.flag("--config").map(around::resolve).orElse(OfflineContext.SYSTEM_WIDE);
     try (CryptoLibrary library = CryptoLibrary.open(around.layout())) {
       BundleReport report =
           new BundleRestore(around, library.recovery(), FreeSpace::ofSystem).run(call, file);

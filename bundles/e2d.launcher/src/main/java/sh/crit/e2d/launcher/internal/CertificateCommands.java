@@ -61,7 +61,7 @@ import sh.crit.e2d.transport.tls.PemFile;
       "--adopt: also renews certificates of another CA, which grants their holders access"
     })
 @CommandSpec(name = "certs remember")
-record CertificateCommands(ProgramContext context) implements ProgramCommand {
+record CertificateCommands(OfflineContext context) implements OfflineCommand {
   private static final int MAX_BYTES = 1 << 20;
 
   /** Longer chains do not occur, and a file may end with all CAs of a system. */
@@ -185,7 +185,7 @@ record CertificateCommands(ProgramContext context) implements ProgramCommand {
     try {
       List<String> words = List.of("certs", "remember", word(List.of(signed.certificate())));
       if (new ControlClient(context.checker().files(choice)).call(words, true, answer, notes)
-          == ProgramContext.SUCCESS) {
+          == OfflineContext.SUCCESS) {
         notes.toString(UTF_8).lines().forEach(context::warn);
         if (!signed.key().isEmpty()
             && JsonParser.parseString(answer.toString(UTF_8)).getAsJsonArray().size() > 1) {
@@ -232,10 +232,10 @@ record CertificateCommands(ProgramContext context) implements ProgramCommand {
   }
 
   private static boolean isPiped(Call call) throws E2dException {
-    boolean piped = call.arguments().contains(ProgramContext.STANDARD_INPUT);
+    boolean piped = call.arguments().contains(OfflineContext.STANDARD_INPUT);
     if (piped
         && (call.arguments().size() > 1
-            || call.flag("--config").filter(ProgramContext.STANDARD_INPUT::equals).isPresent())) {
+            || call.flag("--config").filter(OfflineContext.STANDARD_INPUT::equals).isPresent())) {
       throw usage(
           "- reads one certificate from standard input, and cannot be combined with other files or with -c -");
     }

@@ -29,7 +29,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
       "--days N: validity of the certificates (365)",
       "--ca-days N: validity of a new CA (3650)"
     })
-record CertsInitCommand(ProgramContext context) implements ProgramCommand {
+record CertsInitCommand(OfflineContext context) implements OfflineCommand {
   private static final String DAYS = "365";
   private static final String CA_DAYS = "3650";
 
@@ -51,7 +51,7 @@ record CertsInitCommand(ProgramContext context) implements ProgramCommand {
     if (!call.json() && made.written().stream().anyMatch(file -> file.endsWith("/client.crt"))) {
       context.say("copy client.crt to the nodes with ca.crt, so that they warn before it expires");
     }
-    return ProgramContext.SUCCESS;
+    return OfflineContext.SUCCESS;
   }
 
   private CertificateFiles.Request request(Call call) throws E2dException {

@@ -25,7 +25,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     summary = "prints the configuration in its newest version, v1beta1, without its comments",
     section = Section.SETTINGS)
 @CommandSpec(name = "preflight")
-record ConfigurationCommands(ProgramContext context) implements ProgramCommand {
+record ConfigurationCommands(OfflineContext context) implements OfflineCommand {
 
   private record Valid(boolean valid, String source, List<String> warnings) {}
 

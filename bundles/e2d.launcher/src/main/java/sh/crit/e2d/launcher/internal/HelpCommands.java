@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     section = Section.OTHER,
     arguments = "bash|zsh|fish")
 @CommandSpec(name = "complete", arguments = "LINE...")
-record HelpCommands(ProgramContext context) implements ProgramCommand {
+record HelpCommands(OfflineContext context) implements OfflineCommand {
 
   /** The scripts ask the program at each Tab, so that they know the commands of plugins. */
   private static final String BASH =

@@ -43,7 +43,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     summary = "stops e2d, but leaves etcd running",
     section = Section.NODE)
 @CommandSpec(name = "train")
-record LifecycleCommands(ProgramContext context) implements ProgramCommand {
+record LifecycleCommands(OfflineContext context) implements OfflineCommand {
   /** A temporary failure (EX_TEMPFAIL), after which service managers start e2d again at once. */
   private static final int DETACHED = 75;
 
@@ -66,7 +66,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     boolean waited = false;
     while (node.location().awaited().isPresent()) {
       if (!awaitData(node.files(), choice)) {
-        return ProgramContext.SUCCESS;
+        return OfflineContext.SUCCESS;
       }
       waited = true;
       node = context.checker().check(choice);
@@ -74,7 +74,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     EtcdFirst first = startEtcdFirst(node, choice);
     if (StartWait.ownName(node).isPresent()) {
       if (!awaitOwnName(node.files(), choice)) {
-        return ProgramContext.SUCCESS;
+        return OfflineContext.SUCCESS;
       }
       waited = true;
       node = context.checker().check(choice);
@@ -92,7 +92,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     first.report();
     List<Path> memory = node.location().memory().directories();
     NodeRun run = new NodeRun(context.around().layout(), Versions.own(), memory, unremembered);
-    return run.run(node, choice) ? DETACHED : ProgramContext.SUCCESS;
+    return run.run(node, choice) ? DETACHED : OfflineContext.SUCCESS;
   }
 
   /** A container runtime mounts the volumes itself. A systemd service has no such guarantee. */
@@ -156,7 +156,7 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
     Readiness outcome = running.isPresent() ? running.get() : starter.start(choice, late);
     String text = running.isPresent() ? "already started: " + outcome.report() : outcome.report();
     context.around().out().println(call.json() ? outcome.json() : text);
-    return outcome.serves() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
+    return outcome.serves() ? OfflineContext.SUCCESS : OfflineContext.DEGRADED;
   }
 
   /**
@@ -203,6 +203,6 @@ record LifecycleCommands(ProgramContext context) implements ProgramCommand {
   private int train() throws E2dException, InterruptedException {
     LaunchLogging.appliance(context.around().layout(), null);
     new ArchiveTraining(context.around().layout(), Versions.own()).run(context.checker());
-    return ProgramContext.SUCCESS;
+    return OfflineContext.SUCCESS;
   }
 }

@@ -41,7 +41,7 @@ import sh.crit.e2d.spi.command.TextLayout;
       "--peers HOST,...: without a running node: the addresses of all new machines",
       "--wait SECONDS: without a running node: how long to listen for the other machines (60; 0 if it has data)"
     })
-record MachineDoctor(ProgramContext context) implements ProgramCommand {
+record MachineDoctor(OfflineContext context) implements OfflineCommand {
   private static final Duration WAIT = Duration.ofMinutes(1);
 
   @Override
@@ -62,7 +62,7 @@ record MachineDoctor(ProgramContext context) implements ProgramCommand {
     context.print(
         (call.json() ? ViewJson.write(view) : DoctorText.of(view, TextLayout.PLAIN))
             + System.lineSeparator());
-    return view.passed() ? ProgramContext.SUCCESS : ProgramContext.DEGRADED;
+    return view.passed() ? OfflineContext.SUCCESS : OfflineContext.DEGRADED;
   }
 
   private DoctorView examine(

@@ -14,7 +14,7 @@ import sh.crit.e2d.spi.command.Call;
 /** Carries out a command line and returns an exit code. */
 public final class Program {
 
-  private final ProgramContext context;
+  private final OfflineContext context;
 
   public Program(ProcessEnvironment around) {
     this(
@@ -26,7 +26,7 @@ public final class Program {
   /** The supplier gives the standard error of a node, which never blocks. */
   Program(
       ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
-    this.context = new ProgramContext(around, checker, errorsOfNode);
+    this.context = new OfflineContext(around, checker, errorsOfNode);
   }
 
   /**
@@ -43,7 +43,7 @@ public final class Program {
       return e.code().exitCode();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return ProgramContext.DEGRADED;
+      return OfflineContext.DEGRADED;
     }
   }
 
@@ -58,7 +58,7 @@ public final class Program {
       context.around().err().print(HelpCommands.text(context.catalog(), ""));
       return ErrorCode.BAD_USAGE.exitCode();
     }
-    Optional<ProgramCommand> own = context.command(call.name());
+    Optional<OfflineCommand> own = context.command(call.name());
     return own.isPresent() ? own.get().run(call) : new RemoteCommands(context).ask(call);
   }
 }

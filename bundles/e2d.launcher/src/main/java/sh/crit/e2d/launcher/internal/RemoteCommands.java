@@ -47,7 +47,7 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     flags = "-t, --timeout SECONDS: timeout for the node's answer (10, then 60)")
 @CommandSpec(name = "report")
 @CommandSpec(name = "upgrade")
-record RemoteCommands(ProgramContext context) implements ProgramCommand {
+record RemoteCommands(OfflineContext context) implements OfflineCommand {
   @Override
   public int run(Call call) throws E2dException {
     return switch (call.name()) {
@@ -115,7 +115,7 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
       return client(call, files).call(words(call), call.json(), out, context.around().err());
     } catch (E2dException e) {
       if (call.has("--follow") && context.around().out().checkError()) {
-        return ProgramContext.SUCCESS;
+        return OfflineContext.SUCCESS;
       }
       Optional<Readiness> waiting =
           e.code() == ErrorCode.NOT_RUNNING
@@ -132,7 +132,7 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
             ErrorCode.UNREACHABLE, "client.connect", files.dataDir().toString(), why, e);
       }
       context.around().out().println(call.json() ? waiting.get().json() : waiting.get().report());
-      return ProgramContext.DEGRADED;
+      return OfflineContext.DEGRADED;
     }
   }
 
@@ -213,7 +213,7 @@ record RemoteCommands(ProgramContext context) implements ProgramCommand {
     }
     // The node repeats the file in the line that confirms a plan, which could reach another node.
     call.flag("--config")
-        .filter(file -> takes(command, "--confirm") && !file.equals(ProgramContext.STANDARD_INPUT))
+        .filter(file -> takes(command, "--confirm") && !file.equals(OfflineContext.STANDARD_INPUT))
         .ifPresent(file -> flags.addAll(List.of("--config", file)));
     if (arguments.stream().anyMatch(word -> word.startsWith("-"))) {
       flags.add("--");

@@ -34,7 +34,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 @CommandSpec(name = "config get")
 @CommandSpec(name = "config set")
 @CommandSpec(name = "config unset")
-record SettingsCommands(ProgramContext context) implements ProgramCommand {
+record SettingsCommands(OfflineContext context) implements OfflineCommand {
 
   @Override
   public int run(Call typed) throws E2dException {
@@ -113,7 +113,7 @@ record SettingsCommands(ProgramContext context) implements ProgramCommand {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(context.around().in(), StandardCharsets.UTF_8));
     for (int i = 1; call.name().equals("config set") && i < arguments.size(); i += 2) {
-      if (arguments.get(i).equals(ProgramContext.STANDARD_INPUT)) {
+      if (arguments.get(i).equals(OfflineContext.STANDARD_INPUT)) {
         arguments.set(
             i,
             line(in, arguments.get(i - 1))
@@ -139,7 +139,7 @@ record SettingsCommands(ProgramContext context) implements ProgramCommand {
   @Override
   public List<String> complete(Call call) {
     try {
-      boolean piped = call.value("--config").equals(ProgramContext.STANDARD_INPUT);
+      boolean piped = call.value("--config").equals(OfflineContext.STANDARD_INPUT);
       ConfigurationChoice choice = piped ? ConfigurationChoice.builtIn() : context.choice(call);
       return context.node(choice).settings().complete(call);
     } catch (E2dException e) {

@@ -45,7 +45,7 @@ import sh.crit.e2d.spi.command.CommandSpec;
 @CommandSpec(name = "usage")
 @CommandSpec(name = "history")
 @CommandSpec(name = "diff")
-record StandaloneCommands(ProgramContext context) implements ProgramCommand {
+record StandaloneCommands(OfflineContext context) implements OfflineCommand {
   private static final String WAL_WARNING =
       "e2d: etcd keeps its WAL in %s. A restore must replace that log too, or etcd replays it and"
           + " undoes the restore. See docs/start/companion.md in the manual.";
@@ -57,7 +57,7 @@ record StandaloneCommands(ProgramContext context) implements ProgramCommand {
     }
     ConfigurationChoice choice = context.choice(call);
     int exitCode = alone(call, choice, context.around().out());
-    if (exitCode == ProgramContext.SUCCESS && call.name().equals("snapshot export")) {
+    if (exitCode == OfflineContext.SUCCESS && call.name().equals("snapshot export")) {
       separateWal(choice).map(WAL_WARNING::formatted).ifPresent(context.around().err()::println);
     }
     return exitCode;

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 
 /**
@@ -125,8 +125,8 @@ final class GuardedProcess implements EtcdProcess {
   }
 
   @Override
-  public EtcdProgram program() {
-    return process.program();
+  public BinaryManager binaryManager() {
+    return process.binaryManager();
   }
 
   @Override

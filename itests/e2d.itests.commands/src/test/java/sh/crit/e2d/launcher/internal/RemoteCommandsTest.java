@@ -62,7 +62,7 @@ class RemoteCommandsTest {
             System.err,
             false,
             false);
-    ProgramContext context = new ProgramContext(around, null, around::err);
+    OfflineContext context = new OfflineContext(around, null, around::err);
     List<String> words =
         new RemoteCommands(context)
             .words(CommandParser.parse(context.catalog(), List.of(typed.split(" ", -1))));

@@ -33,8 +33,8 @@ class SettingsCommandsTest {
     ProcessEnvironment around =
         new ProcessEnvironment(
             layout, home, Map.of(), InputStream.nullInputStream(), screen, screen, false, false);
-    ProgramContext context =
-        new ProgramContext(around, new LibraryChecker(layout, Map.of()), around::err);
+    OfflineContext context =
+        new OfflineContext(around, new LibraryChecker(layout, Map.of()), around::err);
     ControlServer node = new FakeCommands().serve(new NodeFiles(data));
     try {
       Call show = new Call("config show", List.of(), Map.of("--config", file.toString()));

@@ -9,9 +9,9 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
 import sh.crit.e2d.testkit.sim.etcd.EtcdServer;
@@ -158,8 +158,8 @@ final class SimProcess implements EtcdProcess {
   }
 
   @Override
-  public EtcdProgram program() {
-    return new SimProgram();
+  public BinaryManager binaryManager() {
+    return new SimBinaryManager();
   }
 
   @Override

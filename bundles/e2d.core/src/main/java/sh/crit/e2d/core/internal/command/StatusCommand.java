@@ -55,7 +55,7 @@ public final class StatusCommand implements Command {
 
   private boolean isBundled(String version) {
     try {
-      return etcd.isPresent() && Files.exists(etcd.get().program().bundled(version));
+      return etcd.isPresent() && Files.exists(etcd.get().binaryManager().bundled(version));
     } catch (E2dException e) {
       return false;
     }

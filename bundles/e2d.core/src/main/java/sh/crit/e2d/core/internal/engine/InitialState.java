@@ -30,7 +30,7 @@ record InitialState(
     NodeState saved = parts.store().load();
     if (!parts.process().state().running()) {
       // Before any decision, because a step could change or move the data.
-      parts.process().program().checkAdoption();
+      parts.process().binaryManager().checkAdoption();
     }
     parts.restorer().tidy();
     Optional<DataDescriptor> data =

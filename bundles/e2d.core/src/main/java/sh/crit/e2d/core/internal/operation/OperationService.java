@@ -100,7 +100,8 @@ public final class OperationService {
     RollingChange rolling = new RollingChange(parts, control, turn);
     this.etcd = new EtcdOperations(parts, control, rolling);
     OnlineDefragmentation online = new OnlineDefragmentation(control, rolling, turn);
-    this.defragmentation = new Defragmentation(control, rolling, parts.process().program(), online);
+    this.defragmentation =
+        new Defragmentation(control, rolling, parts.process().binaryManager(), online);
     this.defrag = new DefragOperation(parts, control, defragmentation, online);
     this.space = new SpaceMaintenance(parts, control, defragmentation);
     this.corruption = new CorruptionAlarm(control, engine);

@@ -116,7 +116,7 @@ public final class HealthReport {
     return new HealthChecksView.Check(
         "etcd-flags",
         true,
-        parts.process().program().refusedFlags().orElse("etcd accepts all flags"));
+        parts.process().binaryManager().refusedFlags().orElse("etcd accepts all flags"));
   }
 
   /** Asks only the local etcd, because this check is about this node. */

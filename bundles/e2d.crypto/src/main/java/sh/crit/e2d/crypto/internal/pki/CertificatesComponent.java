@@ -118,7 +118,7 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
 
   private boolean trusted(X509Certificate ca) {
     EtcdProcess process = etcd;
-    return process != null && process.program().trusts(ca);
+    return process != null && process.binaryManager().trusts(ca);
   }
 
   private static Duration interval(Duration life) {

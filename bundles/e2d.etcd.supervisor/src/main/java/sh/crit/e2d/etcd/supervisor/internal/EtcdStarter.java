@@ -21,7 +21,7 @@ final class EtcdStarter {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
 
   private final EtcdSettings settings;
-  private final EtcdPrograms program;
+  private final LocalBinaryManager binaryManager;
   private final Launcher launcher;
   private final LogFiles logs;
   private final StartSpace space;
@@ -33,13 +33,13 @@ final class EtcdStarter {
 
   EtcdStarter(
       EtcdSettings settings,
-      EtcdPrograms program,
+      LocalBinaryManager binaryManager,
       Launcher launcher,
       LogFiles logs,
       StartSpace space,
       ReadOnlyPort readOnly) {
     this.settings = settings;
-    this.program = program;
+    this.binaryManager = binaryManager;
     this.launcher = launcher;
     this.logs = logs;
     this.space = space;
@@ -55,9 +55,9 @@ final class EtcdStarter {
   /** Checks that etcd can start on this machine, and returns the program to start. */
   EtcdBinary check(EtcdLaunch launch) throws E2dException {
     if (launch.mode().continues()) {
-      program.checkAdoption();
+      binaryManager.checkAdoption();
     }
-    EtcdSelector selector = program.selector();
+    EtcdSelector selector = binaryManager.selector();
     EtcdBinary binary =
         switch (launch.mode()) {
           case FOUND -> selector.bootstrap(settings.flags());
@@ -66,8 +66,8 @@ final class EtcdStarter {
         };
     new EtcdPreflight(settings, space).check(launch);
     record.mustBeWritable();
-    program.adoption().beforeStart(launch.mode());
-    program.chooseFlags(binary, launch.mode());
+    binaryManager.adoption().beforeStart(launch.mode());
+    binaryManager.chooseFlags(binary, launch.mode());
     return binary;
   }
 
@@ -76,27 +76,29 @@ final class EtcdStarter {
     if (launch.mode() == EtcdLaunch.Mode.RECOVER) {
       tail.keep();
     }
-    new RecoveryJump(settings.files(), new UpgradeSnapshot(settings, program, launcher, logs))
+    new RecoveryJump(settings.files(), new UpgradeSnapshot(settings, binaryManager, launcher, logs))
         .before(binary, launch);
     if (launch.mode() == EtcdLaunch.Mode.RESTART) {
-      new UpgradeSnapshot(settings, program, launcher, logs).makeFor(binary, launch);
+      new UpgradeSnapshot(settings, binaryManager, launcher, logs).makeFor(binary, launch);
     }
     return execute(
         binary,
-        launch.mode().continues() ? program.settingsForData(binary) : program.settingsFor(binary),
+        launch.mode().continues()
+            ? binaryManager.settingsForData(binary)
+            : binaryManager.settingsFor(binary),
         launch);
   }
 
   private Started execute(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch)
       throws E2dException, IOException {
     logs.begin();
-    List<String> line = readOnly.arguments(program.arguments(binary, with, launch), launch);
+    List<String> line = readOnly.arguments(binaryManager.arguments(binary, with, launch), launch);
     Process process = launcher.execute(line, settings.files().home(), logs.current());
     ChildProcess child = ChildProcess.started(process, launch.name());
     recordOrEnd(child);
-    program.started(child.pid(), binary, with);
+    binaryManager.started(child.pid(), binary, with);
     if (launch.mode().continues()) {
-      program.adoption().started();
+      binaryManager.adoption().started();
     }
     LOGGER
         .atInfo()

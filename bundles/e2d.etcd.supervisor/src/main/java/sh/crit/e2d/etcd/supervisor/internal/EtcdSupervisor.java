@@ -22,9 +22,9 @@ import sh.crit.e2d.etcd.internal.program.ProcessFinder;
 import sh.crit.e2d.etcd.internal.tls.RejectedClients;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.notice.CodedWarnings;
 import sh.crit.e2d.internal.notice.Notice;
@@ -43,7 +43,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   private static final long LOG_LIMIT = 8L * 1024 * 1024;
 
   private final EtcdSettings settings;
-  private final EtcdPrograms program;
+  private final LocalBinaryManager binaryManager;
   private final EtcdStarter starter;
   private final LongSupplier clock;
   private final LogFiles logs;
@@ -86,9 +86,11 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     this.finder = new ProcessFinder(settings.files());
     this.record = new EtcdRecord(settings.files());
     this.startSpace = new StartSpace(settings.files(), space);
-    this.program = new EtcdPrograms(settings, searchPath, startSpace, () -> state().pid());
+    this.binaryManager =
+        new LocalBinaryManager(settings, searchPath, startSpace, () -> state().pid());
     this.starter =
-        new EtcdStarter(settings, program, new Launcher(searchPath), logs, startSpace, readOnly);
+        new EtcdStarter(
+            settings, binaryManager, new Launcher(searchPath), logs, startSpace, readOnly);
     this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
     Optional<ProcessHandle> running = finder.find();
     if (running.isPresent() && !RecoveryJump.endsLeftover(settings.files(), running.get())) {
@@ -194,9 +196,9 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
 
   @Override
   public void permitRestart(RestartPermit permit) throws E2dException {
-    Optional<EtcdBinary> binary = program.binary();
+    Optional<EtcdBinary> binary = binaryManager.binary();
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
-    if (program.difference().wanted().stream()
+    if (binaryManager.difference().wanted().stream()
         .anyMatch(line -> line.matches("(with(out)? --|etcd\\.binary: |with the address ).*"))) {
       // The next start must get the new flags, which may mend what keeps etcd from being restarted.
       restart.delete();
@@ -236,22 +238,22 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
 
   @Override
   public String version() throws E2dException {
-    return program.version().text();
+    return binaryManager.version().text();
   }
 
   @Override
-  public EtcdProgram program() {
-    return program;
+  public BinaryManager binaryManager() {
+    return binaryManager;
   }
 
   /** What is wrong with etcd's flags, its ports and their clients. */
   @Override
   public List<Notice> notices() {
     return Notice.concat(
-        WarningCode.ETCD_SETTINGS.all(program.refusedFlags()),
-        WarningCode.ETCD_SETTINGS.all(program.adoption().warning()),
+        WarningCode.ETCD_SETTINGS.all(binaryManager.refusedFlags()),
+        WarningCode.ETCD_SETTINGS.all(binaryManager.adoption().warning()),
         WarningCode.INSECURE_PORT.all(settings.openPorts()),
-        WarningCode.INSECURE_PORT.all(program.peerPortWarning()),
+        WarningCode.INSECURE_PORT.all(binaryManager.peerPortWarning()),
         WarningCode.CLIENT_REJECTED.all(rejected.warnings()));
   }
 
@@ -311,7 +313,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       renew(handle.pid());
       LOGGER.atInfo().addKeyValue("pid", handle.pid()).log("adopted a running etcd");
       List<String> line = ProcessInfo.of(handle).commandLine();
-      program.adopted(handle.pid(), line);
+      binaryManager.adopted(handle.pid(), line);
       follow(ChildProcess.found(handle), line);
     } catch (IOException e) {
       throw unusable("the log of the running etcd cannot be read", e);
@@ -344,7 +346,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
             listeners::tell,
             restart::touch,
             exit -> ended(process.pid(), exit));
-    program.runs(process.pid());
+    binaryManager.runs(process.pid());
     readOnly.follow(commandLine);
     state =
         new EtcdProcessState(
@@ -363,7 +365,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       return;
     }
     readOnly.close();
-    program.ended(pid, exit);
+    binaryManager.ended(pid, exit);
     // Before the state allows the next start, which writes a new record.
     try {
       record.delete();

@@ -21,7 +21,7 @@ record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
   private static final Logger LOGGER = LoggerFactory.getLogger(UpgradeCheck.class);
   private static final String IGNORES_V2 = "--v2-deprecation=write-only-skip-check";
 
-  /** See {@link sh.crit.e2d.internal.etcd.process.EtcdProgram#checkUpgrade}. */
+  /** See {@link sh.crit.e2d.internal.etcd.process.BinaryManager#checkUpgrade}. */
   List<String> of(EtcdVersion now, EtcdBinary next) throws E2dException {
     if (now.isSameLine(next.version())) {
       return List.of();

@@ -45,13 +45,14 @@ final class UpgradeSnapshot {
   static final String EAGER = COUNT + 1;
 
   private final EtcdSettings settings;
-  private final EtcdPrograms programs;
+  private final LocalBinaryManager binaryManager;
   private final Launcher launcher;
   private final LogFiles logs;
 
-  UpgradeSnapshot(EtcdSettings settings, EtcdPrograms programs, Launcher launcher, LogFiles logs) {
+  UpgradeSnapshot(
+      EtcdSettings settings, LocalBinaryManager binaryManager, Launcher launcher, LogFiles logs) {
     this.settings = settings;
-    this.programs = programs;
+    this.binaryManager = binaryManager;
     this.launcher = launcher;
     this.logs = logs;
   }
@@ -98,15 +99,15 @@ final class UpgradeSnapshot {
   void make(EtcdBinary binary, EtcdLaunch launch, Flags flags, Predicate<Path> wanted)
       throws IOException, E2dException, InterruptedException {
     Set<Path> before = snapshots(wanted);
-    EtcdSettings eager = withEagerSnapshots(programs.settingsForData(binary));
+    EtcdSettings eager = withEagerSnapshots(binaryManager.settingsForData(binary));
     logs.begin();
     Process process =
         launcher.execute(
-            flags.of(programs.arguments(binary, eager, launch)),
+            flags.of(binaryManager.arguments(binary, eager, launch)),
             settings.files().home(),
             logs.current());
     try {
-      programs.started(process.pid(), binary, eager);
+      binaryManager.started(process.pid(), binary, eager);
       StallDetector loading =
           new StallDetector(
               STALL, System::nanoTime, () -> ProcessWork.loaded(process.pid(), directory()));

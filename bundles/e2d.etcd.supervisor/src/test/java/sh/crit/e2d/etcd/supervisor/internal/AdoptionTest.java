@@ -43,24 +43,24 @@ class AdoptionTest {
       node.flags = new ArrayList<>(node.flags);
       node.flags.add("--quota-backend-bytes=1000");
       EtcdSupervisor supervisor = node.supervisor();
-      assertEquals(List.of(), supervisor.program().adoptionPlan(), "e2d has run this data");
-      assertFalse(supervisor.program().keepsHistory());
+      assertEquals(List.of(), supervisor.binaryManager().adoptionPlan(), "e2d has run this data");
+      assertFalse(supervisor.binaryManager().keepsHistory());
 
       Files.move(node.files.home(), dir.resolve("forgotten"));
       EtcdLaunch restart = node.launch(EtcdLaunch.Mode.RESTART);
-      supervisor.program().confirmAdoption(List.of("another plan"));
+      supervisor.binaryManager().confirmAdoption(List.of("another plan"));
       E2dException refusal = assertThrows(E2dException.class, () -> supervisor.start(restart));
       assertEquals(WaitingState.ADOPTION.code(), refusal.operation());
 
-      supervisor.program().confirmAdoption(supervisor.program().adoptionPlan());
+      supervisor.binaryManager().confirmAdoption(supervisor.binaryManager().adoptionPlan());
       supervisor.start(restart);
       node.awaitServing();
       assertEquals("OK\n", node.etcdctl("put", "key", "value"));
-      assertEquals(List.of(), supervisor.program().difference().wanted());
+      assertEquals(List.of(), supervisor.binaryManager().difference().wanted());
       String[] arguments =
           ProcessHandle.of(supervisor.state().pid()).orElseThrow().info().arguments().orElseThrow();
       assertFalse(String.join(" ", arguments).contains("auto-compaction"));
-      assertTrue(supervisor.program().keepsHistory());
+      assertTrue(supervisor.binaryManager().keepsHistory());
     } finally {
       node.close();
     }

@@ -48,7 +48,7 @@ class OfflineDefragmenterTest {
     database = node.files.member().resolve("snap/db");
     work = database.resolveSibling("defrag");
     supervisor = node.serving();
-    defragmenter = supervisor.program().defragmenter();
+    defragmenter = supervisor.binaryManager().defragmenter();
     node.etcdctl("put", "kept", "value");
   }
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.process.ProcessInfo;
+import sh.crit.e2d.internal.etcd.process.BinaryManager.Difference;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.testkit.net.TestPki;
 
 /** Members serve their peers as the list in the data says, whatever is configured by then. */
@@ -50,7 +50,7 @@ class PeersByTlsTest {
                 + ","
                 + node.clientUrl.replace("http:", "https:"),
             "without --listen-peer-urls=" + node.peerUrl),
-        supervisor.program().difference().wanted());
+        supervisor.binaryManager().difference().wanted());
 
     String member = awaitMember();
     String id = member.substring(0, member.indexOf(','));
@@ -59,7 +59,7 @@ class PeersByTlsTest {
     supervisor.stop(TestNode.TIMEOUT);
     supervisor.start(node.launch(Mode.RESTART));
     assertTrue(arguments(supervisor).contains("--listen-peer-urls=" + secured));
-    assertEquals(Difference.NONE, supervisor.program().difference());
+    assertEquals(Difference.NONE, supervisor.binaryManager().difference());
     assertTrue(awaitMember().contains(secured));
     supervisor.stop(TestNode.TIMEOUT);
 
@@ -70,7 +70,8 @@ class PeersByTlsTest {
         assertThrows(E2dException.class, () -> without.start(node.launch(Mode.RESTART)));
     assertTrue(
         e.getMessage().contains("connect to this one with TLS, at " + secured), e.getMessage());
-    assertThrows(E2dException.class, without.program()::check, "before the running one is stopped");
+    assertThrows(
+        E2dException.class, without.binaryManager()::check, "before the running one is stopped");
   }
 
   private static List<String> arguments(EtcdSupervisor supervisor) {

@@ -58,10 +58,10 @@ class PemCopiesTest {
         "rw-r-----",
         PosixFilePermissions.toString(Files.getPosixFilePermissions(copies.resolve("peer.key"))));
     assertTrue(Files.notExists(copies.resolve("server.key")), "etcd can read that one");
-    assertEquals(List.of(), supervisor.program().difference().wanted());
+    assertEquals(List.of(), supervisor.binaryManager().difference().wanted());
 
     pki.issue("server", TestPki.Form.PKCS8_EC);
-    supervisor.program().preserve();
+    supervisor.binaryManager().preserve();
     assertEquals(
         Files.readString(pki.cert("server")), Files.readString(copies.resolve("server.crt")));
   }

@@ -28,9 +28,9 @@ import sh.crit.e2d.etcd.internal.program.EtcdBinary;
 import sh.crit.e2d.etcd.internal.program.FlagChoice;
 import sh.crit.e2d.etcd.internal.program.FlagTrial;
 import sh.crit.e2d.etcd.internal.program.WorkingFlags;
+import sh.crit.e2d.internal.etcd.process.BinaryManager.Difference;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
@@ -65,7 +65,7 @@ class RefusedFlagsTest {
     etcd.close();
     node.flags = flags(further);
     etcd = node.supervisor();
-    etcd.program().reviewFlags(() -> true);
+    etcd.binaryManager().reviewFlags(() -> true);
   }
 
   /** Returns etcd's command line. */
@@ -87,13 +87,13 @@ class RefusedFlagsTest {
     serve(Mode.FOUND);
     configure("--max-txn-ops=300", wrong);
     assertWarns("continues with the last flags that worked");
-    assertEquals(Difference.NONE, etcd.program().difference());
-    etcd.program().check();
+    assertEquals(Difference.NONE, etcd.binaryManager().difference());
+    etcd.binaryManager().check();
     assertTrue(serve(mode).contains(GOOD));
 
     configure("--max-txn-ops=300");
     assertEquals(List.of(), etcd.warnings());
-    assertEquals(List.of("with --max-txn-ops=300"), etcd.program().difference().wanted());
+    assertEquals(List.of("with --max-txn-ops=300"), etcd.binaryManager().difference().wanted());
   }
 
   @Test
@@ -106,10 +106,10 @@ class RefusedFlagsTest {
 
     Files.writeString(
         node.binary, script.formatted("case $* in *txn-ops*) echo no -max-txn-ops; exit 2; esac"));
-    etcd.program().reviewFlags(() -> true);
+    etcd.binaryManager().reviewFlags(() -> true);
 
     assertWarns("without the configured max-txn-ops");
-    assertEquals(List.of(), etcd.program().difference().wanted());
+    assertEquals(List.of(), etcd.binaryManager().difference().wanted());
   }
 
   @Test
@@ -139,7 +139,7 @@ class RefusedFlagsTest {
     serve(Mode.FOUND);
     int port = FreePorts.next();
     configure("--listen-metrics-urls=http://127.0.0.1:" + port);
-    assertEquals(Optional.empty(), etcd.program().refusedFlags());
+    assertEquals(Optional.empty(), etcd.binaryManager().refusedFlags());
     etcd.stop(Duration.ZERO);
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       etcd.start(node.launch(Mode.RESTART));
@@ -149,7 +149,7 @@ class RefusedFlagsTest {
     assertWarns("address already in use");
     // A new supervisor, as after an update, does not try the flags again.
     configure("--listen-metrics-urls=http://127.0.0.1:" + port);
-    assertEquals(Difference.NONE, etcd.program().difference());
+    assertEquals(Difference.NONE, etcd.binaryManager().difference());
   }
 
   @Test
@@ -178,7 +178,7 @@ class RefusedFlagsTest {
   void anotherVersionGetsThePartThatItAccepts() throws Exception {
     configure("--of-another=1", GOOD, "--auto-compaction-retention=1x", "--of-another-too=1");
     new WorkingFlags("another", node.flags).save(node.files);
-    EtcdBinary binary = ((EtcdPrograms) etcd.program()).selector().next();
+    EtcdBinary binary = ((LocalBinaryManager) etcd.binaryManager()).selector().next();
     assertEquals(flags(GOOD), new FlagChoice(node.settings()).require(binary));
   }
 
@@ -186,9 +186,9 @@ class RefusedFlagsTest {
   void neitherBootstrapsWithoutAFlagNorJoinsWithoutAGuard() throws Exception {
     configure("--no-such=1");
     assertThrows(E2dException.class, () -> serve(Mode.FOUND));
-    etcd.program().versionToJoin("");
+    etcd.binaryManager().versionToJoin("");
     configure("--peer-cert-alowed-cn=a");
-    assertThrows(E2dException.class, () -> etcd.program().versionToJoin(""));
+    assertThrows(E2dException.class, () -> etcd.binaryManager().versionToJoin(""));
   }
 
   @ParameterizedTest

@@ -73,18 +73,18 @@ class UpgradeSnapshotTest {
   private record Parts(TestNode node) {
     private static final SearchPath PATH = SearchPath.parse(System.getenv("PATH"));
 
-    EtcdPrograms programs() throws Exception {
+    LocalBinaryManager binaryManager() throws Exception {
       StartSpace space = new StartSpace(node.files, node.space);
-      return new EtcdPrograms(node.settings(), PATH, space, () -> 0);
+      return new LocalBinaryManager(node.settings(), PATH, space, () -> 0);
     }
 
     EtcdBinary next() throws Exception {
-      return programs().selector().next();
+      return binaryManager().selector().next();
     }
 
     void snapshot(EtcdBinary binary) throws Exception {
       LogFiles logs = new LogFiles(node.files.logs(), 1 << 20);
-      new UpgradeSnapshot(node.settings(), programs(), new Launcher(PATH), logs)
+      new UpgradeSnapshot(node.settings(), binaryManager(), new Launcher(PATH), logs)
           .make(binary, node.launch(Mode.RESTART));
     }
   }

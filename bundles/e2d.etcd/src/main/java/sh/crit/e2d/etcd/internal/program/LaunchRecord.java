@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.Sha256;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.transport.tls.PemFile;
 
@@ -120,7 +120,7 @@ public record LaunchRecord(
   }
 
   /** Describes how this etcd, which runs, differs from what would be started now. */
-  public EtcdProgram.Difference differenceTo(LaunchRecord now) {
+  public BinaryManager.Difference differenceTo(LaunchRecord now) {
     List<String> wanted = new ArrayList<>();
     List<String> found = new ArrayList<>();
     Path next = now.binary.path();
@@ -144,7 +144,7 @@ public record LaunchRecord(
     if (!trustsSameFile(now) && flags.equals(now.flags)) {
       wanted.add("caCert: the CAs have changed since etcd started");
     }
-    return new EtcdProgram.Difference(wanted, found);
+    return new BinaryManager.Difference(wanted, found);
   }
 
   /** Returns those of {@code etcd.flags}. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
+import sh.crit.e2d.internal.etcd.process.BinaryManager.Difference;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 class LaunchRecordTest {

@@ -97,7 +97,7 @@ public interface EtcdProcess {
   void forbidRestart() throws E2dException;
 
   /** The program that {@link #start} executes, and how it differs from the running one. */
-  EtcdProgram program();
+  BinaryManager binaryManager();
 
   /**
    * Calls back at each change of {@link #state}.

@@ -9,15 +9,15 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.gossip.Questions.Outcome;
 import sh.crit.e2d.internal.gossip.Questions.Reply;
 
 /**
- * Tells a joining node whether its cluster {@link EtcdProgram#keepsHistory keeps its history}. Any
- * member that compacts would do so for the whole cluster once it leads.
+ * Tells a joining node whether its cluster {@link BinaryManager#keepsHistory keeps its history}.
+ * Any member that compacts would do so for the whole cluster once it leads.
  */
 public final class HistoryQuestion {
   private static final String TOPIC = "keeps-history";
@@ -32,7 +32,7 @@ public final class HistoryQuestion {
         .answer(
             TOPIC,
             Questions.Asker.ANYBODY,
-            text -> String.valueOf(parts.process().program().keepsHistory()));
+            text -> String.valueOf(parts.process().binaryManager().keepsHistory()));
   }
 
   /** Asks the nodes that have the data of a member. */

@@ -66,7 +66,7 @@ final class EtcdRestart {
   /** The database is intact however this ends, and etcd must outlive an appliance that detaches. */
   private void defragmentAndStart(String name) throws E2dException {
     try {
-      parts.process().program().defragmenter().run();
+      parts.process().binaryManager().defragmenter().run();
     } finally {
       boolean interrupted = Thread.interrupted();
       try {
@@ -98,7 +98,8 @@ final class EtcdRestart {
     EtcdProcess.Subscription subscription = parts.process().onChange(changes::release);
     try {
       StallDetector loading =
-          new StallDetector(STALL, parts.scheduler()::nanos, parts.process().program()::loaded);
+          new StallDetector(
+              STALL, parts.scheduler()::nanos, parts.process().binaryManager()::loaded);
       while (!loading.isStalled()) {
         EtcdProcessState state = parts.process().state();
         if (!state.running()) {
@@ -126,7 +127,7 @@ final class EtcdRestart {
     String tried = version();
     LOG.warn("etcd {} does not start, so {} is started again: {}", tried, former, failure);
     String why = "etcd " + tried + " did not start: " + failure;
-    parts.process().program().replace(former, why + "; e2d upgrade tries it again");
+    parts.process().binaryManager().replace(former, why + "; e2d upgrade tries it again");
     parts.process().stop(haltTimeout);
     start(name);
     throw new E2dException(

@@ -95,7 +95,8 @@ final class MembershipSteps {
     List<Member> members = confirm(add).members();
     TlsMembers.require(parts.cluster(), add.peerUrl(), members);
     MemberNames.require(parts.questions(), add.peerUrl(), members, parts.reachable());
-    JoiningVersion.require(parts.cluster(), parts.process().program()::versionToJoin, members);
+    JoiningVersion.require(
+        parts.cluster(), parts.process().binaryManager()::versionToJoin, members);
     return parts.cluster().addLearner(endpoints(add), add.peerUrl(), CHANGE_DEADLINE);
   }
 

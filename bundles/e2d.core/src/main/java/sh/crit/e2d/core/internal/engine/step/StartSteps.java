@@ -87,12 +87,14 @@ final class StartSteps {
   private void join(Step.Join join, StepRun run) throws E2dException {
     String version =
         JoiningVersion.require(
-            parts.cluster(), parts.process().program()::versionToJoin, join.basis().members());
+            parts.cluster(),
+            parts.process().binaryManager()::versionToJoin,
+            join.basis().members());
     mustBeKnown(join);
     boolean keepsHistory = HistoryQuestion.ask(parts, join.basis());
     run.save(run.state().withRewind(Optional.empty()));
     moveLeftoversAside();
-    parts.process().program().keepHistory(keepsHistory);
+    parts.process().binaryManager().keepHistory(keepsHistory);
     parts
         .process()
         .start(

@@ -18,7 +18,7 @@ import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.core.internal.operation.restart.RollingChange;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /**
  * Defragments the database of this node's member, as part of a restart. An etcd that defragments
@@ -43,7 +43,7 @@ public final class Defragmentation {
 
   private final NodeControl control;
   private final RollingChange rolling;
-  private final EtcdProgram program;
+  private final BinaryManager binaryManager;
   private final OnlineDefragmentation online;
   private final Lock running = new ReentrantLock();
   private volatile boolean closed;
@@ -51,11 +51,11 @@ public final class Defragmentation {
   public Defragmentation(
       NodeControl control,
       RollingChange rolling,
-      EtcdProgram program,
+      BinaryManager binaryManager,
       OnlineDefragmentation online) {
     this.control = control;
     this.rolling = rolling;
-    this.program = program;
+    this.binaryManager = binaryManager;
     this.online = online;
   }
 
@@ -85,14 +85,14 @@ public final class Defragmentation {
   /** What rules out both ways to defragment comes first. */
   private RollingChange.Others check() throws E2dException {
     requireNoBackup();
-    program.defragmenter().check(file().inUse());
+    binaryManager.defragmenter().check(file().inUse());
     RollingChange.Others others = rolling.check();
-    if (!program.difference().wanted().isEmpty()) {
+    if (!binaryManager.difference().wanted().isEmpty()) {
       throw NodeControl.refused(
           "etcd must first restart for its new configuration; e2d status shows what that waits"
               + " for");
     }
-    program.check();
+    binaryManager.check();
     return others;
   }
 
@@ -220,7 +220,7 @@ public final class Defragmentation {
 
   private void abandon(String why) {
     try {
-      program.defragmenter().abandon(why);
+      binaryManager.defragmenter().abandon(why);
     } catch (E2dException e) {
       LOG.debug("no defragmentation is in progress", e);
     }

@@ -13,7 +13,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.internal.cluster.ClusterReading;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
@@ -51,7 +51,7 @@ public final class ConfigReconciler {
   /** The pending restart, in one line; empty for none. */
   public List<Notice> waiting() {
     // An operation may have restarted etcd since the last look.
-    EtcdProgram.Difference difference = parts.process().program().difference();
+    BinaryManager.Difference difference = parts.process().binaryManager().difference();
     if (difference.wanted().isEmpty() && !restarting) {
       return List.of();
     }
@@ -66,7 +66,8 @@ public final class ConfigReconciler {
 
   /** Differences between the running etcd and the configuration that need no restart. */
   public List<String> notices() {
-    return Stream.concat(parts.process().program().difference().found().stream(), unkept.stream())
+    return Stream.concat(
+            parts.process().binaryManager().difference().found().stream(), unkept.stream())
         .distinct()
         .toList();
   }
@@ -77,7 +78,7 @@ public final class ConfigReconciler {
    */
   public void reconcile() {
     unkept = preserve();
-    EtcdProgram.Difference difference = parts.process().program().difference();
+    BinaryManager.Difference difference = parts.process().binaryManager().difference();
     long now = parts.scheduler().nanos();
     if (difference.wanted().isEmpty()) {
       sinceNanos = Optional.empty();
@@ -104,15 +105,18 @@ public final class ConfigReconciler {
    */
   private List<String> preserve() {
     try {
-      parts.process().program().preserve();
-      parts.process().program().reviewFlags(() -> parts.serves(engine.config().clientUrl(), READ));
+      parts.process().binaryManager().preserve();
+      parts
+          .process()
+          .binaryManager()
+          .reviewFlags(() -> parts.serves(engine.config().clientUrl(), READ));
       return List.of();
     } catch (E2dException e) {
       return List.of(e.getMessage());
     }
   }
 
-  private static String pendingRestart(EtcdProgram.Difference difference) {
+  private static String pendingRestart(BinaryManager.Difference difference) {
     return "etcd must restart for its new configuration ("
         + String.join("; ", difference.wanted())
         + ")";

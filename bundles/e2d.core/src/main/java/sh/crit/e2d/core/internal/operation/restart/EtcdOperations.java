@@ -15,8 +15,8 @@ import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
@@ -25,7 +25,7 @@ public final class EtcdOperations {
   private static final Duration STATUS = Duration.ofSeconds(3);
 
   private final EtcdProcess process;
-  private final EtcdProgram program;
+  private final BinaryManager binaryManager;
   private final NodeControl control;
   private final RollingChange rolling;
   private final PeerTls peerTls;
@@ -34,7 +34,7 @@ public final class EtcdOperations {
 
   public EtcdOperations(EngineParts parts, NodeControl control, RollingChange rolling) {
     this.process = parts.process();
-    this.program = process.program();
+    this.binaryManager = process.binaryManager();
     this.control = control;
     this.rolling = rolling;
     this.peerTls = new PeerTls(control);
@@ -44,16 +44,16 @@ public final class EtcdOperations {
 
   /** Refuses an operation that would stop an etcd which cannot start again. */
   public PreparedOperation ifStartable(PreparedOperation operation) throws E2dException {
-    program.checkFlags();
+    binaryManager.checkFlags();
     return operation;
   }
 
   /** Prepares the adoption of another etcd's data, if that waits for a confirmation. */
   public Optional<PreparedOperation> adoption() throws E2dException {
-    List<String> plan = program.adoptionPlan();
+    List<String> plan = binaryManager.adoptionPlan();
     PreparedOperation.Action confirm =
         () -> {
-          program.confirmAdoption(plan);
+          binaryManager.confirmAdoption(plan);
           return List.of("e2d adopts the data; e2d status shows when etcd serves");
         };
     return plan.isEmpty()
@@ -68,9 +68,9 @@ public final class EtcdOperations {
       throw NodeControl.refused("this node is " + name + "; run the command on " + wanted);
     }
     RollingChange.Others others = rolling.check();
-    program.check();
-    Optional<String> refused = program.refusedFlags();
-    if (refused.isPresent() && program.difference().wanted().isEmpty()) {
+    binaryManager.check();
+    Optional<String> refused = binaryManager.refusedFlags();
+    if (refused.isPresent() && binaryManager.difference().wanted().isEmpty()) {
       throw new E2dException(ErrorCode.BAD_CONFIGURATION, "order", "etcd.flags", refused.get());
     }
     Optional<String> upgrade = minorUpgrade();
@@ -79,7 +79,7 @@ public final class EtcdOperations {
     }
     List<String> effects = new ArrayList<>(others.effects());
     effects.add("etcd on " + name + " restarts with its data");
-    effects.addAll(program.difference().wanted());
+    effects.addAll(binaryManager.difference().wanted());
     Optional<Member> changesToTls = peerTls.due(others.cluster());
     changesToTls.ifPresent(m ->
         effects.add(
@@ -100,7 +100,7 @@ public final class EtcdOperations {
    * change limits which versions the cluster can go back to, so it needs an order of its own.
    */
   private Optional<String> minorUpgrade() throws E2dException {
-    String next = program.nextVersion();
+    String next = binaryManager.nextVersion();
     return version()
         .filter(now -> !Lineage.isSameLine(now, next))
         .map(now -> "etcd " + now + " runs, and " + next + " would be started");
@@ -114,12 +114,13 @@ public final class EtcdOperations {
    *     version
    */
   public Operation.Intent forConfiguration() throws E2dException {
-    String next = program.nextVersion();
+    String next = binaryManager.nextVersion();
     // A status request that fails must not turn an upgrade into a plain restart.
     if (Lineage.isSameLine(version().orElse(process.version()), next)) {
       return new Operation.Restart(Optional.empty());
     }
-    if (program.difference().wanted().stream().noneMatch(line -> line.startsWith("etcd.binary:"))) {
+    if (binaryManager.difference().wanted().stream()
+        .noneMatch(line -> line.startsWith("etcd.binary:"))) {
       throw NodeControl.refused(
           "a restart would also change etcd to "
               + next
@@ -147,15 +148,15 @@ public final class EtcdOperations {
   public PreparedOperation upgrade(
       Operation.Upgrade operation, boolean withoutBackup, Consumer<String> progress)
       throws E2dException {
-    program.checkAdoption();
+    binaryManager.checkAdoption();
     Path target = target(operation);
-    String next = program.version(target);
+    String next = binaryManager.version(target);
     RollingChange.Others others = rolling.check();
-    program.check();
+    binaryManager.check();
     String now = requireVersion();
     requireDifference(now, next);
     boolean down = requireSuccessor(now, next, others.cluster());
-    List<String> effects = new ArrayList<>(program.checkUpgrade(target));
+    List<String> effects = new ArrayList<>(binaryManager.checkUpgrade(target));
     Lineage.doubt(next).ifPresent(effects::add);
     Lineage.advice(now, next).ifPresent(effects::add);
     consequence(down, now, next).ifPresent(effects::add);
@@ -164,7 +165,7 @@ public final class EtcdOperations {
     effects.add("if it does not start, " + now + " is started again");
     RollingChange.Change replace =
         restart -> {
-          program.replace(target, "by e2d upgrade");
+          binaryManager.replace(target, "by e2d upgrade");
           return restart.run();
         };
     RollingChange.Change change =
@@ -183,9 +184,9 @@ public final class EtcdOperations {
 
   private Path target(Operation.Upgrade operation) throws E2dException {
     if (operation.version().isPresent()) {
-      return program.bundled(operation.version().get().replace("v", ""));
+      return binaryManager.bundled(operation.version().get().replace("v", ""));
     }
-    return operation.binary().isPresent() ? operation.binary().get() : program.configured();
+    return operation.binary().isPresent() ? operation.binary().get() : binaryManager.configured();
   }
 
   private String requireVersion() throws E2dException {
@@ -266,7 +267,7 @@ public final class EtcdOperations {
   }
 
   private void requireDifference(String now, String next) throws E2dException {
-    EtcdProgram.Difference difference = program.difference();
+    BinaryManager.Difference difference = binaryManager.difference();
     if (now.equals(next) && difference.wanted().isEmpty() && difference.found().isEmpty()) {
       throw NodeControl.refused(
           "etcd "

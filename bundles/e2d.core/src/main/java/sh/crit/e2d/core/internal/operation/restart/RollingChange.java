@@ -25,8 +25,8 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /**
  * Changes how the local etcd runs, on one node at a time: takes the cluster's lock, moves
@@ -205,7 +205,7 @@ public final class RollingChange {
   List<String> run(Others planned, String what, Change change) throws E2dException {
     if (planned.cluster().isEmpty()) {
       return turn.during(
-          () -> change.make(() -> restart(changedProgram(false), false, () -> {}, () -> {})));
+          () -> change.make(() -> restart(changedBinary(false), false, () -> {}, () -> {})));
     }
     return control.change(
         planned.cluster().get(),
@@ -215,7 +215,7 @@ public final class RollingChange {
             turn.during(() -> {
               boolean alone = handOver(lease);
               return change.make(
-                  () -> restart(changedProgram(alone), alone, control.renewal(lease), () -> {}));
+                  () -> restart(changedBinary(alone), alone, control.renewal(lease), () -> {}));
             }));
   }
 
@@ -254,12 +254,14 @@ public final class RollingChange {
   }
 
   /** Another minor version is always left the data of an orderly end. */
-  private Step.RestartEtcd changedProgram(boolean alone) throws E2dException {
-    EtcdProgram program = process.program();
-    boolean same = program.difference().equals(EtcdProgram.Difference.NONE);
-    String former = same ? "" : program.keep().toString();
+  private Step.RestartEtcd changedBinary(boolean alone) throws E2dException {
+    BinaryManager binaryManager = process.binaryManager();
+    boolean same = binaryManager.difference().equals(BinaryManager.Difference.NONE);
+    String former = same ? "" : binaryManager.keep().toString();
     boolean atOnce =
-        alone && mayBeKilled() && Lineage.isSameLine(process.version(), program.nextVersion());
+        alone
+            && mayBeKilled()
+            && Lineage.isSameLine(process.version(), binaryManager.nextVersion());
     return new Step.RestartEtcd(former, control.config().clientUrl(), atOnce, false);
   }
 
@@ -308,7 +310,8 @@ public final class RollingChange {
   }
 
   private void awaitServing(Runnable renewal) throws E2dException {
-    StallDetector loading = new StallDetector(STALL, control::nanos, process.program()::loaded);
+    StallDetector loading =
+        new StallDetector(STALL, control::nanos, process.binaryManager()::loaded);
     long ran = control.nanos();
     while (!loading.isStalled() && !control.isOver(ran, DOWN)) {
       boolean running = process.state().running();

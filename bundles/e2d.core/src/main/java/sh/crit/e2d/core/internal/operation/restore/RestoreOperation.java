@@ -184,7 +184,7 @@ public final class RestoreOperation {
   /** Returns 0 if this node's etcd does not answer, because a restore does not need it. */
   private long quota() {
     // A quota that still waits for a restart takes effect with the restore.
-    List<String> pending = process.program().difference().wanted();
+    List<String> pending = process.binaryManager().difference().wanted();
     if (pending.stream().anyMatch(line -> line.contains(EtcdQuota.FLAG))) {
       return EtcdQuota.among(
           pending.stream().map(line -> line.replace("with --", "")).toArray(String[]::new));
@@ -250,13 +250,13 @@ public final class RestoreOperation {
   /** A backup tells its member's version, which is ahead of its data's during an upgrade. */
   private String version(String ofBackup) throws E2dException {
     String now = process.version();
-    String kept = process.program().versionToJoin(now);
+    String kept = process.binaryManager().versionToJoin(now);
     if (!Lineage.isSameLine(now, kept)) {
       return "etcd %s replaces %s, as it is configured".formatted(kept, now);
     }
     // An earlier etcd will not run, so it is not asked whether it takes the flags.
     if (Lineage.isLaterLine(ofBackup, now)
-        && Lineage.isLaterLine(process.program().versionToJoin(ofBackup), now)) {
+        && Lineage.isLaterLine(process.binaryManager().versionToJoin(ofBackup), now)) {
       return "etcd changes from %s to the backup's version %s, unless the backup was taken during an upgrade"
           .formatted(Lineage.line(now), Lineage.line(ofBackup));
     }

@@ -32,7 +32,7 @@ class JoiningVersionTest {
   }
 
   private void assertWaits(String version, String why) {
-    bench.program.version = version;
+    bench.binaryManager.version = version;
     for (Step step :
         List.of(
             new Step.AddLearner(reading, "http://10.0.0.3:2380"),

@@ -113,10 +113,10 @@ class DefragOperationTest {
   @Test
   void aPausedNodeAndOneOfAnEarlierVersionKeepTheirEtcdsRunning() throws Exception {
     bench.state = bench.state.withStance(Stance.PAUSED);
-    bench.program.space = false;
+    bench.binaryManager.space = false;
     assertRefused("", "no room for a copy");
 
-    bench.program.space = true;
+    bench.binaryManager.space = true;
     bench.questions.answers.remove("n3 defrag check");
     assertEquals("n2: done", bench.operation(Kind.DEFRAG, "all").effects().get(0));
     assertEquals(List.of(3L, 1L), bench.etcds.online);
@@ -139,10 +139,10 @@ class DefragOperationTest {
 
   @Test
   void nobodyBeginsUnlessAllCan() {
-    bench.program.space = false;
+    bench.binaryManager.space = false;
     assertRefused("all", "no room for a copy");
 
-    bench.program.space = true;
+    bench.binaryManager.space = true;
     bench.etcds.backedUp = true;
     assertRefused("all", "a backup is being read");
 

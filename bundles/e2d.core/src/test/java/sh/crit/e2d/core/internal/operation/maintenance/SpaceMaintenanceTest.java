@@ -257,7 +257,7 @@ class SpaceMaintenanceTest {
 
   @Test
   void warnsOfAFullDiskAndGoesOnWhenThereIsSpace() {
-    bench.program.space = false;
+    bench.binaryManager.space = false;
     SpaceMaintenance keeper = keeper();
 
     keeper.maintain();
@@ -265,7 +265,7 @@ class SpaceMaintenanceTest {
         List.of("etcd's database should be defragmented: no room for a copy"), keeper.warnings());
     assertEquals(List.of(), bench.stops);
 
-    bench.program.space = true;
+    bench.binaryManager.space = true;
     keeper.maintain();
     assertEquals(List.of(1L), bench.etcds.defragmented);
     assertEquals(List.of(), keeper.warnings());

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OperationBench;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
+import sh.crit.e2d.internal.etcd.process.BinaryManager.Difference;
 import sh.crit.e2d.internal.notice.Notice;
 
 /** Configuration changes that need a restart of etcd are applied when it is this node's turn. */
@@ -25,7 +25,8 @@ class ConfigReconcilerTest {
     bench.reachable("n2", 2, Duration.ofSeconds(1), true, Observations.intact(false));
     bench.etcds.reading = Optional.of(cluster(voter(2), voter(1), voter(3)));
     bench.etcds.answering = Set.of(1L, 2L, 3L);
-    bench.program.difference = new Difference(List.of("with --cert-file=/b"), List.of("a note"));
+    bench.binaryManager.difference =
+        new Difference(List.of("with --cert-file=/b"), List.of("a note"));
   }
 
   private static void assertWaits(ConfigReconciler reconciler, String what) {
@@ -36,13 +37,14 @@ class ConfigReconcilerTest {
   }
 
   private void configureNewVersion() {
-    bench.program.version = "3.6.4";
-    bench.program.difference = new Difference(List.of("etcd.binary: /b instead of /a"), List.of());
+    bench.binaryManager.version = "3.6.4";
+    bench.binaryManager.difference =
+        new Difference(List.of("etcd.binary: /b instead of /a"), List.of());
   }
 
   @Test
   void anotherSettingCausesNoUpgrade() {
-    bench.program.version = "3.6.4";
+    bench.binaryManager.version = "3.6.4";
     ConfigReconciler reconciler = bench.reconciler();
 
     reconciler.reconcile();
@@ -53,7 +55,7 @@ class ConfigReconcilerTest {
 
   @Test
   void doesNothingWithoutAChange() {
-    bench.program.difference = new Difference(List.of(), List.of("a note"));
+    bench.binaryManager.difference = new Difference(List.of(), List.of("a note"));
     ConfigReconciler reconciler = bench.reconciler();
 
     reconciler.reconcile();
@@ -65,8 +67,8 @@ class ConfigReconcilerTest {
 
   @Test
   void reportsAnEtcdWithoutACopy() {
-    bench.program.difference = new Difference(List.of(), List.of("its file was replaced"));
-    bench.program.space = false;
+    bench.binaryManager.difference = new Difference(List.of(), List.of("its file was replaced"));
+    bench.binaryManager.space = false;
     ConfigReconciler reconciler = bench.reconciler();
 
     reconciler.reconcile();
@@ -89,7 +91,7 @@ class ConfigReconcilerTest {
     assertEquals(1, bench.launches.size());
 
     // Nothing is asked for any more, and no further look is needed to tell it.
-    bench.program.difference = Difference.NONE;
+    bench.binaryManager.difference = Difference.NONE;
     assertEquals(List.of(), reconciler.waiting());
     assertEquals(List.of(), reconciler.notices());
   }
@@ -102,7 +104,7 @@ class ConfigReconcilerTest {
     List<String> meanwhile = new ArrayList<>();
     bench.preChangeBackup.meanwhile =
         () -> {
-          bench.program.difference = Difference.NONE;
+          bench.binaryManager.difference = Difference.NONE;
           meanwhile.addAll(Notice.messages(reconciler.waiting()));
         };
 

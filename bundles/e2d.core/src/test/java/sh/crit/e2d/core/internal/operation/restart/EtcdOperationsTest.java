@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.core.internal.BenchProgram;
+import sh.crit.e2d.core.internal.BenchBinaryManager;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.operation.Operation.Kind;
@@ -34,12 +34,12 @@ class EtcdOperationsTest {
     E2dException e = assertThrows(E2dException.class, () -> bench.operation(Kind.UPGRADE, binary));
     assertTrue(e.getMessage().contains(why), e.getMessage());
     assertEquals(List.of(), bench.launches);
-    assertEquals(List.of(), bench.program.replaced);
+    assertEquals(List.of(), bench.binaryManager.replaced);
   }
 
   @Test
   void minorVersionNeedsConfirmation() throws Exception {
-    bench.program.version = "3.6.17";
+    bench.binaryManager.version = "3.6.17";
 
     OperationView plan = bench.plan(Kind.UPGRADE, "/new/etcd", false);
 
@@ -52,14 +52,14 @@ class EtcdOperationsTest {
         plan.effects().get(plan.effects().size() - 1));
     assertEquals(List.of(), bench.launches);
     assertTrue(bench.operation(Kind.UPGRADE, "/new/etcd").done());
-    assertEquals(List.of("/new/etcd: by e2d upgrade"), bench.program.replaced);
+    assertEquals(List.of("/new/etcd: by e2d upgrade"), bench.binaryManager.replaced);
     assertEquals(1, bench.launches.size());
   }
 
   @Test
   void backupDoesNotReplaceConfirmation() throws Exception {
     bench.preChangeBackup.configured = true;
-    bench.program.version = "3.6.17";
+    bench.binaryManager.version = "3.6.17";
 
     assertFalse(bench.plan(Kind.UPGRADE, "/new/etcd", false).done());
 
@@ -69,21 +69,22 @@ class EtcdOperationsTest {
 
   @Test
   void patchVersionNeedsNoConfirmation() throws Exception {
-    bench.program.version = "3.5.34";
+    bench.binaryManager.version = "3.5.34";
 
     assertTrue(bench.plan(Kind.UPGRADE, "", false).done());
 
-    assertEquals(List.of(BenchProgram.BINARY + ": by e2d upgrade"), bench.program.replaced);
+    assertEquals(
+        List.of(BenchBinaryManager.BINARY + ": by e2d upgrade"), bench.binaryManager.replaced);
   }
 
   @Test
   void refusesVersionsThatCannotRunTheData() {
-    bench.program.version = "3.5.33";
+    bench.binaryManager.version = "3.5.33";
     assertRefused("", "etcd 3.5.33 runs already");
     assertRefused("etcd", "is not absolute");
-    bench.program.version = "3.7.0";
+    bench.binaryManager.version = "3.7.0";
     assertRefused("", "one minor version at a time");
-    bench.program.version = "3.4.23";
+    bench.binaryManager.version = "3.4.23";
     assertRefused("", "etcd can be downgraded only from 3.6 on; to go back, set etcd.binary");
     assertEquals(List.of(), bench.etcds.downgrades);
   }
@@ -91,7 +92,7 @@ class EtcdOperationsTest {
   @Test
   void downgradeConvertsAllDataFirst() throws Exception {
     bench.etcds.version = "3.7.4";
-    bench.program.version = "3.6.17";
+    bench.binaryManager.version = "3.6.17";
     List<String> plan = bench.plan(Kind.UPGRADE, "/old/etcd");
     assertTrue(
         plan.get(0).startsWith("the whole cluster is downgraded to etcd 3.6"), plan.toString());
@@ -100,14 +101,14 @@ class EtcdOperationsTest {
     List<String> done = bench.operation(Kind.UPGRADE, "/old/etcd").effects();
 
     assertEquals(List.of("3.6", ""), bench.etcds.downgrades, "nodes can join again");
-    assertEquals(List.of("/old/etcd: by e2d upgrade"), bench.program.replaced);
+    assertEquals(List.of("/old/etcd: by e2d upgrade"), bench.binaryManager.replaced);
     assertEquals("to be changed next: n2, n1, n3", done.get(done.size() - 1));
   }
 
   @Test
   void nothingIsRestartedWithoutConvertedData() {
     bench.etcds.version = "3.7.4";
-    bench.program.version = "3.6.17";
+    bench.binaryManager.version = "3.6.17";
     bench.etcds.converts = false;
 
     assertRefused("/old/etcd", "the data of n2, n1, n3 was not converted for etcd 3.6");
@@ -117,7 +118,7 @@ class EtcdOperationsTest {
 
   @Test
   void restartRefusesAMinorUpgrade() {
-    bench.program.version = "3.6.17";
+    bench.binaryManager.version = "3.6.17";
 
     E2dException e = assertThrows(E2dException.class, () -> bench.operation(Kind.RESTART, ""));
 

@@ -86,8 +86,8 @@ class RollingChangeTest {
     bench.etcds.blocked = Set.of(1L);
     bench.duringPause(() -> {
       bench.scheduler.pass(Duration.ofSeconds(30));
-      bench.program.loaded += 100 << 20;
-      bench.etcds.blocked = bench.program.loaded < 8L << 30 ? Set.of(1L) : Set.of();
+      bench.binaryManager.loaded += 100 << 20;
+      bench.etcds.blocked = bench.binaryManager.loaded < 8L << 30 ? Set.of(1L) : Set.of();
     });
 
     String done = bench.operation(Kind.RESTART, "").effects().toString();

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.Operation.Kind;
 import sh.crit.e2d.internal.operation.OperationView;
@@ -79,8 +79,8 @@ class RestoreOperationTest {
   @Test
   void thePlanGoesByAQuotaThatWaitsForARestart() throws Exception {
     othersAreSeen();
-    bench.program.difference =
-        new EtcdProgram.Difference(List.of("with --quota-backend-bytes=4000"), List.of());
+    bench.binaryManager.difference =
+        new BinaryManager.Difference(List.of("with --quota-backend-bytes=4000"), List.of());
     assertTrue(bench.plan(Kind.RESTORE, "b7").toString().contains("the quota is 3.9 KiB"));
   }
 
@@ -88,7 +88,7 @@ class RestoreOperationTest {
   void theFlagsNeedNotSuitTheEarlierEtcdOfTheBackup() throws Exception {
     othersAreSeen();
     bench.backups.etcdVersion = "3.4.37";
-    bench.program.refusing = List.of("3.4.37");
+    bench.binaryManager.refusing = List.of("3.4.37");
     String plan = bench.plan(Kind.RESTORE, "b7").toString();
     assertTrue(plan.contains("keeps its version 3.5, although the backup is from 3.4"), plan);
   }

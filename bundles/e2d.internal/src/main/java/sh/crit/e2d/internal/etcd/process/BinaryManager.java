@@ -17,7 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
  * <p><b>Lifecycle, threading, errors</b> as {@link EtcdProcess}, whose {@link EtcdProcess#start}
  * executes this program. <b>Cancellation.</b> Every method ends within seconds.
  */
-public interface EtcdProgram {
+public interface BinaryManager {
   /**
    * How the running etcd differs from what would be started now; {@link Difference#NONE} if none is
    * running.

@@ -6,9 +6,9 @@ import sh.crit.e2d.spi.command.Call;
 
 /**
  * Carries out a command in the called program, with the rights of its user. The class declares it
- * with {@link CommandSpec}, and has a constructor that takes the {@link ProgramContext}.
+ * with {@link CommandSpec}, and has a constructor that takes the {@link OfflineContext}.
  */
-interface ProgramCommand {
+interface OfflineCommand {
 
   /** Returns the exit code. */
   int run(Call call) throws E2dException, InterruptedException;

@@ -23,15 +23,15 @@ import sh.crit.e2d.common.files.FileIdentity;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
 import sh.crit.e2d.etcd.internal.program.VersionQuery;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
+import sh.crit.e2d.internal.etcd.process.BinaryManager.Difference;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram.Difference;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.net.TestPki;
 
 /** Compares the running program with the configured one, and returns to the former. */
 @Tag("long")
-class EtcdProgramsTest {
+class LocalBinaryManagerTest {
   @TempDir Path dir;
   private TestNode node;
 
@@ -47,18 +47,18 @@ class EtcdProgramsTest {
     node = new TestNode("a", dir.resolve("data"));
     node.binary = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("etcd"));
     EtcdSupervisor supervisor = node.serving();
-    EtcdProgram program = supervisor.program();
-    assertEquals(Difference.NONE, program.difference());
-    assertEquals(node.binary, program.keep());
+    BinaryManager binaryManager = supervisor.binaryManager();
+    assertEquals(Difference.NONE, binaryManager.difference());
+    assertEquals(node.binary, binaryManager.keep());
 
     Path other = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("other"));
     Files.move(other, node.binary, StandardCopyOption.REPLACE_EXISTING);
 
-    assertEquals(List.of(), program.difference().wanted());
-    assertTrue(program.difference().found().get(0).endsWith("was replaced"));
-    Path kept = program.keep();
+    assertEquals(List.of(), binaryManager.difference().wanted());
+    assertTrue(binaryManager.difference().found().get(0).endsWith("was replaced"));
+    Path kept = binaryManager.keep();
     assertNotEquals(node.binary, kept);
-    program.replace(kept, "the new one\ndid not come up");
+    binaryManager.replace(kept, "the new one\ndid not come up");
     assertEquals(
         List.of(
             FileIdentity.of(node.binary),
@@ -72,9 +72,9 @@ class EtcdProgramsTest {
     node.awaitServing();
     assertEquals(
         List.of("etcd " + kept + " runs, not " + node.binary + ": the new one did not come up"),
-        node.supervisor().program().difference().found());
-    program.replace(node.binary, "");
-    assertEquals(1, program.difference().found().size());
+        node.supervisor().binaryManager().difference().found());
+    binaryManager.replace(node.binary, "");
+    assertEquals(1, binaryManager.difference().found().size());
   }
 
   /** Members would refuse each other, and the first restarted etcd would be isolated. */
@@ -102,28 +102,30 @@ class EtcdProgramsTest {
     node = new TestNode("a", Files.createDirectories(dir.resolve("data")));
     long self = ProcessHandle.current().pid();
     Files.createDirectories(node.files.etcdLaunch().getParent());
-    program(self).started(self, program(self).selector().next(), node.settings());
+    binaryManager(self).started(self, binaryManager(self).selector().next(), node.settings());
     node.pki = new TestPki(dir.resolve("pki"));
-    EtcdPrograms program = program(self);
-    assertTrue(program.trusts(certificate(node.pki.caCert)), "without certificates nobody asks");
+    LocalBinaryManager binaryManager = binaryManager(self);
+    assertTrue(
+        binaryManager.trusts(certificate(node.pki.caCert)), "without certificates nobody asks");
 
     Path next = new TestPki(dir.resolve("next")).caCert;
     Files.writeString(node.pki.caCert, Files.readString(node.pki.caCert) + Files.readString(next));
-    program.started(self, program.selector().next(), node.settings());
-    assertEquals(Difference.NONE, program.difference());
+    binaryManager.started(self, binaryManager.selector().next(), node.settings());
+    assertEquals(Difference.NONE, binaryManager.difference());
     Files.copy(next, node.pki.caCert, StandardCopyOption.REPLACE_EXISTING);
-    assertTrue(program.trusts(certificate(next)));
+    assertTrue(binaryManager.trusts(certificate(next)));
     assertEquals(
-        List.of("caCert: the CAs have changed since etcd started"), program.difference().wanted());
+        List.of("caCert: the CAs have changed since etcd started"),
+        binaryManager.difference().wanted());
 
     Path stranger = new TestPki(dir.resolve("stranger")).caCert;
     Files.copy(stranger, node.pki.caCert, StandardCopyOption.REPLACE_EXISTING);
-    assertFalse(program.trusts(certificate(stranger)));
+    assertFalse(binaryManager.trusts(certificate(stranger)));
   }
 
-  private EtcdPrograms program(long running) throws Exception {
+  private LocalBinaryManager binaryManager(long running) throws Exception {
     StartSpace space = new StartSpace(node.files, node.space);
-    return new EtcdPrograms(
+    return new LocalBinaryManager(
         node.settings(), SearchPath.parse(System.getenv("PATH")), space, () -> running);
   }
 
@@ -146,11 +148,12 @@ class EtcdProgramsTest {
     supervisor.start(node.launch(Mode.RESTART));
 
     node.awaitServing();
-    EtcdProgram program = supervisor.program();
-    assertEquals("3.9.0", program.nextVersion());
+    BinaryManager binaryManager = supervisor.binaryManager();
+    assertEquals("3.9.0", binaryManager.nextVersion());
     assertEquals(
-        List.of("etcd.binary: " + next + " instead of " + real), program.difference().wanted());
-    program.replace(next, "ordered");
+        List.of("etcd.binary: " + next + " instead of " + real),
+        binaryManager.difference().wanted());
+    binaryManager.replace(next, "ordered");
     assertNotEquals("3.9.0", supervisor.version());
     supervisor.stop(TestNode.TIMEOUT);
     assertEquals("3.9.0", supervisor.version());
@@ -177,10 +180,10 @@ class EtcdProgramsTest {
     node.binary = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("etcd"));
     EtcdSupervisor first = node.serving();
     String before = first.version();
-    first.program().preserve();
+    first.binaryManager().preserve();
     assertTrue(Files.notExists(node.files.formerEtcd()));
     says("3.9.0", node.binary);
-    first.program().preserve();
+    first.binaryManager().preserve();
     first.stop(TestNode.TIMEOUT);
     EtcdSupervisor second = node.supervisor();
 
@@ -188,9 +191,9 @@ class EtcdProgramsTest {
 
     node.awaitServing();
     assertEquals(before, second.version());
-    assertEquals("3.9.0", second.program().nextVersion());
-    assertEquals(List.of(), second.program().difference().wanted());
-    assertEquals(node.files.formerEtcd(), second.program().keep());
+    assertEquals("3.9.0", second.binaryManager().nextVersion());
+    assertEquals(List.of(), second.binaryManager().difference().wanted());
+    assertEquals(node.files.formerEtcd(), second.binaryManager().keep());
   }
 
   @Test
@@ -198,7 +201,7 @@ class EtcdProgramsTest {
     node = new TestNode("a", dir.resolve("data"));
     node.binary = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("etcd"));
     EtcdSupervisor first = node.serving();
-    int minor = Integer.parseInt(first.program().version(node.binary).split("\\.", -1)[1]);
+    int minor = Integer.parseInt(first.binaryManager().version(node.binary).split("\\.", -1)[1]);
     first.stop(TestNode.TIMEOUT);
     says("3.9.0", node.binary);
 
@@ -230,10 +233,10 @@ class EtcdProgramsTest {
             + EtcdBinaries.provided().etcd()
             + " \"$@\"\n");
     Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwx------"));
-    EtcdProgram program = node.supervisor().program();
+    BinaryManager binaryManager = node.supervisor().binaryManager();
 
-    program.version(EtcdBinaries.provided().etcd());
-    E2dException e = assertThrows(E2dException.class, () -> program.version(next));
+    binaryManager.version(EtcdBinaries.provided().etcd());
+    E2dException e = assertThrows(E2dException.class, () -> binaryManager.version(next));
 
     assertTrue(e.getMessage().contains("flag provided but not defined"), e.getMessage());
   }

@@ -19,14 +19,14 @@ import sh.crit.e2d.etcd.internal.program.EtcdSelector;
 import sh.crit.e2d.etcd.internal.program.EtcdSettings;
 import sh.crit.e2d.etcd.internal.program.EtcdVersion;
 import sh.crit.e2d.etcd.internal.program.LaunchRecord;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /** Keeps the program of the running etcd, so that the node can return to it. */
-record FormerProgram(
+record FormerBinary(
     EtcdSettings settings, StartSpace space, EtcdSelector selector, RunningLaunch launch) {
-  private static final Logger LOGGER = LoggerFactory.getLogger(FormerProgram.class);
+  private static final Logger LOGGER = LoggerFactory.getLogger(FormerBinary.class);
 
-  /** See {@link EtcdProgram#keep}. */
+  /** See {@link BinaryManager#keep}. */
   Path keep(long pid) throws E2dException {
     if (pid == 0) {
       throw new E2dException(

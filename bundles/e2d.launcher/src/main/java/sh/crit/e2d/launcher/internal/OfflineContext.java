@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.command.Call;
  * What the commands of the program share: its streams, the other commands, and the choice of a
  * configuration.
  */
-final class ProgramContext {
+final class OfflineContext {
   static final Path SYSTEM_WIDE = SystemService.DEFAULT_FILE;
   static final int SUCCESS = 0;
   static final int DEGRADED = 1;
@@ -39,7 +39,7 @@ final class ProgramContext {
   private PrintStream err;
   private CommandCatalog catalog;
 
-  ProgramContext(
+  OfflineContext(
       ProcessEnvironment around, ConfigurationChecker checker, Supplier<PrintStream> errorsOfNode) {
     this.around = around;
     this.errorsOfNode = errorsOfNode;
@@ -63,15 +63,15 @@ final class ProgramContext {
   }
 
   /** What carries a command out in this program; empty if only the node does. */
-  Optional<ProgramCommand> command(String name) throws E2dException {
+  Optional<OfflineCommand> command(String name) throws E2dException {
     Optional<Declaration> declared = catalog().ofProgram(name);
     if (declared.isEmpty()) {
       return Optional.empty();
     }
     try {
-      Class<? extends ProgramCommand> type =
-          Class.forName(declared.get().className()).asSubclass(ProgramCommand.class);
-      return Optional.of(type.getDeclaredConstructor(ProgramContext.class).newInstance(this));
+      Class<? extends OfflineCommand> type =
+          Class.forName(declared.get().className()).asSubclass(OfflineCommand.class);
+      return Optional.of(type.getDeclaredConstructor(OfflineContext.class).newInstance(this));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot create the command " + name, e);
     }

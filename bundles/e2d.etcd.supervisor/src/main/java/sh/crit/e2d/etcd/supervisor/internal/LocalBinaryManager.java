@@ -28,16 +28,16 @@ import sh.crit.e2d.etcd.internal.program.RunningFlags;
 import sh.crit.e2d.etcd.internal.program.TlsFiles;
 import sh.crit.e2d.etcd.internal.program.WorkingFlags;
 import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** Compares the program and settings of the running etcd with those of the next start. */
-final class EtcdPrograms implements EtcdProgram {
-  private static final Logger LOGGER = LoggerFactory.getLogger(EtcdPrograms.class);
+final class LocalBinaryManager implements BinaryManager {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LocalBinaryManager.class);
 
   private final EtcdSettings settings;
-  private final FormerProgram former;
+  private final FormerBinary former;
   private final LongSupplier running;
   private final BinaryLocator locator;
   private final EtcdSelector selector;
@@ -56,7 +56,7 @@ final class EtcdPrograms implements EtcdProgram {
    *
    * @param running the process ID of the running etcd, 0 if none runs
    */
-  EtcdPrograms(
+  LocalBinaryManager(
       EtcdSettings settings, SearchPath searchPath, StartSpace space, LongSupplier running) {
     this.settings = settings;
     this.choice = new FlagChoice(settings);
@@ -67,7 +67,7 @@ final class EtcdPrograms implements EtcdProgram {
     this.selector = new EtcdSelector(settings.files(), locator);
     this.adoption = new Adoption(settings, selector, running);
     this.launch = new RunningLaunch(settings.files().etcdLaunch());
-    this.former = new FormerProgram(settings, space, selector, launch);
+    this.former = new FormerBinary(settings, space, selector, launch);
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
     this.defragmenter = new OfflineDefragmenter(settings.files(), selector, space);
   }

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** The only version of etcd in a simulation. */
-final class SimProgram implements EtcdProgram {
+final class SimBinaryManager implements BinaryManager {
   private static final Path BINARY = Path.of("/usr/bin/etcd");
 
   @Override

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
-import sh.crit.e2d.internal.etcd.process.EtcdProgram;
 
 /** The running etcd program and the configured one, as the test sets. */
-public final class BenchProgram implements EtcdProgram, Defragmenter {
+public final class BenchBinaryManager implements BinaryManager, Defragmenter {
   public static final Path BINARY = Path.of("/usr/bin/etcd");
 
   /** The version at the next start. */
@@ -39,7 +39,7 @@ public final class BenchProgram implements EtcdProgram, Defragmenter {
   private final BenchEtcds etcds;
   private final BooleanSupplier running;
 
-  BenchProgram(BenchEtcds etcds, BooleanSupplier running) {
+  BenchBinaryManager(BenchEtcds etcds, BooleanSupplier running) {
     this.etcds = etcds;
     this.running = running;
   }
