@@ -59,7 +59,7 @@ public record DatabaseFile(long size, long inUse, long quota) {
 
   /**
    * The shortest time between two defragmentations. Where keys come and go, the file soon has its
-   * former size again, and nothing was gained.
+   * previous size again, and nothing was gained.
    *
    * @param full whether etcd accepts no writes because of its quota
    */

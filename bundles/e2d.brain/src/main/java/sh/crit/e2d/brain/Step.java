@@ -106,13 +106,13 @@ public sealed interface Step {
    * Stop a serving etcd and start it again with its data. The brain never decides this step, but
    * the orders to restart and to upgrade use it.
    *
-   * @param former the program to go back to when etcd does not start with the change; empty when
+   * @param previous the program to go back to when etcd does not start with the change; empty when
    *     nothing has changed
    * @param clientUrl this node's own, which shows when etcd serves
    * @param atOnce whether etcd is killed instead of being given time to send its clients elsewhere
    * @param defragment whether the database is defragmented in between
    */
-  record RestartEtcd(String former, String clientUrl, boolean atOnce, boolean defragment)
+  record RestartEtcd(String previous, String clientUrl, boolean atOnce, boolean defragment)
       implements Step {
 
     @Override
@@ -120,7 +120,7 @@ public sealed interface Step {
       if (defragment) {
         return "stop etcd, defragment its database and start it again";
       }
-      return former.isEmpty()
+      return previous.isEmpty()
           ? "stop etcd and start it again"
           : "restart etcd with its new configuration";
     }

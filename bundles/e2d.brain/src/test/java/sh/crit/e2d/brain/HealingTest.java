@@ -215,7 +215,7 @@ class HealingTest {
   }
 
   @Test
-  void theFiguresOfAFormerProcessRestartNothing() {
+  void theFiguresOfAPreviousProcessRestartNothing() {
     cluster.n1.progress = new Vitals.Progress(8, 90_000, 90_000, true, false, 0, 0, 0);
     assertNoStepFor(5);
   }

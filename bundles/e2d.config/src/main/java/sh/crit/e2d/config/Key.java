@@ -43,7 +43,7 @@ public record Key<T>(
     LIVE,
     /** When the nodes have restarted their etcds, which they do by themselves. */
     IN_TURN,
-    /** At the next start of e2d. Until then, the bundles keep the former value. */
+    /** At the next start of e2d. Until then, the bundles keep the previous value. */
     RESTART
   }
 

@@ -37,7 +37,7 @@ public final class Relocation {
    * The new place of a node.
    *
    * @param host its address; empty to have it detected
-   * @param peers addresses of the nodes, separated by commas; empty for the former discovery
+   * @param peers addresses of the nodes, separated by commas; empty for the previous discovery
    * @param pki the directory of certificates and keys
    * @param store the URL of its backups
    */
@@ -95,7 +95,7 @@ public final class Relocation {
     }
   }
 
-  /** The former data directory. */
+  /** The previous data directory. */
   public Path dataDir() {
     return Path.of(text(Keys.DATA_DIR));
   }
@@ -106,7 +106,7 @@ public final class Relocation {
   }
 
   /**
-   * Keeps all that belongs to the cluster, and replaces what belongs to the former machine.
+   * Keeps all that belongs to the cluster, and replaces what belongs to the previous machine.
    *
    * @throws E2dException BAD_USAGE if the place lacks an address
    */

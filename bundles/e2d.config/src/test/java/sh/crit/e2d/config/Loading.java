@@ -64,7 +64,7 @@ public final class Loading {
     }
 
     @Override
-    public Optional<AdvertisedAddress> former(Optional<String> recorded) {
+    public Optional<AdvertisedAddress> previous(Optional<String> recorded) {
       return recorded.map(address -> new AdvertisedAddress(address, "as before"));
     }
 

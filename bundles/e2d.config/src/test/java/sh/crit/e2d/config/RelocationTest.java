@@ -61,24 +61,24 @@ class RelocationTest {
   }
 
   @Test
-  void settingsOfTheFormerStoreCauseNoWarningAndAreNotLost() throws Exception {
+  void settingsOfThePreviousStoreCauseNoWarningAndAreNotLost() throws Exception {
     Map<String, String> s3 =
         Map.of(
             "E2D_SNAPSHOT_S3_ENDPOINT", "https://minio.example:9000",
             "E2D_SNAPSHOT_S3_REGION", "eu-west-1",
             "E2D_SNAPSHOT_S3_PATH_STYLE", "true");
-    Relocation former = Relocation.of(export("", s3).document());
+    Relocation previous = Relocation.of(export("", s3).document());
 
-    Relocation.Moved moved = former.to(place(null, null));
+    Relocation.Moved moved = previous.to(place(null, null));
     assertEquals(List.of(), Loading.lines(Loading.loaded(moved.document(), Map.of()).warnings()));
     assertTrue(
         moved.document().contains("\n#   snapshot.s3.endpoint: https://minio.example:9000\n"));
     assertTrue(moved.notes().toString().contains("snapshot.s3"), moved.notes().toString());
 
     Relocation.Moved kept =
-        former.to(
+        previous.to(
             new Relocation.Place(
-                Optional.empty(), Optional.empty(), dir.resolve("data"), dir, former.store()));
+                Optional.empty(), Optional.empty(), dir.resolve("data"), dir, previous.store()));
     assertTrue(kept.document().contains("\n    endpoint: https://minio.example:9000\n"));
     assertEquals(List.of(), kept.notes());
   }

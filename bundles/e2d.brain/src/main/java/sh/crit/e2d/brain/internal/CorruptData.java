@@ -58,9 +58,9 @@ final class CorruptData {
     if (data.clusterId() != 0 && data.clusterId() != cluster.clusterId()) {
       return DivergedClusters.refuseOther(context, data.clusterId(), cluster.clusterId());
     }
-    Optional<Decision> former = Joining.removeFormerSelf(context, cluster);
-    if (former.isPresent()) {
-      return former.get();
+    Optional<Decision> previous = Joining.removePreviousSelf(context, cluster);
+    if (previous.isPresent()) {
+      return previous.get();
     }
     List<String> refusals = Joining.refusals(context, cluster);
     if (!refusals.isEmpty()) {

@@ -31,9 +31,9 @@ final class Joining {
   private Joining() {}
 
   static Decision decide(RuleContext context, ClusterReading cluster) {
-    Optional<Decision> former = removeFormerSelf(context, cluster);
-    if (former.isPresent()) {
-      return former.get();
+    Optional<Decision> previous = removePreviousSelf(context, cluster);
+    if (previous.isPresent()) {
+      return previous.get();
     }
     List<String> refusals = refusals(context, cluster);
     if (!refusals.isEmpty()) {
@@ -57,10 +57,10 @@ final class Joining {
   }
 
   /**
-   * A node that lost its data and has a new address still has the name of its former member. If
+   * A node that lost its data and has a new address still has the name of its previous member. If
    * that one does not come back, it was this node's.
    */
-  static Optional<Decision> removeFormerSelf(RuleContext context, ClusterReading cluster) {
+  static Optional<Decision> removePreviousSelf(RuleContext context, ClusterReading cluster) {
     if (!context.readingIsAfterLastStep()) {
       return Optional.empty();
     }
@@ -123,7 +123,7 @@ final class Joining {
               "joining cluster " + HexId.format(cluster.clusterId()) + " as an existing member",
               new Step.Join(cluster, listed.id(), initialCluster(context, cluster)));
     }
-    return removeFormerMember(context, cluster, listed);
+    return removePreviousMember(context, cluster, listed);
   }
 
   /**
@@ -143,7 +143,7 @@ final class Joining {
    * have forgotten what it acknowledged. So it is removed, and the node joins as a new member. The
    * cluster has a quorum without it, unless the member runs at another address.
    */
-  private static Decision removeFormerMember(
+  private static Decision removePreviousMember(
       RuleContext context, ClusterReading cluster, Member listed) {
     if (listed.id() == cluster.leaderId()) {
       return new DecisionBuilder(context, Situation.ADDRESS_TAKEN_OVER)

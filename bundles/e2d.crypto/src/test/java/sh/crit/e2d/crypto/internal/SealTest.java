@@ -75,17 +75,17 @@ class SealTest {
   }
 
   @Test
-  void decryptsWithAFormerKeyThatIsStillInTheFile(@TempDir Path dir) throws Exception {
+  void decryptsWithAPreviousKeyThatIsStillInTheFile(@TempDir Path dir) throws Exception {
     byte[] plain = Sealing.bytes(1000, 1);
-    Path former = SampleKeys.file("rsa-pkcs1.pem");
+    Path previous = SampleKeys.file("rsa-pkcs1.pem");
     Path present = SampleKeys.file("ec-sec1.pem");
-    byte[] sealed = Sealing.seal(SealFormat.SEALED, former, plain);
+    byte[] sealed = Sealing.seal(SealFormat.SEALED, previous, plain);
     Path both = dir.resolve("both.pem");
-    Files.writeString(both, Files.readString(present) + Files.readString(former));
+    Files.writeString(both, Files.readString(present) + Files.readString(previous));
 
     assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, both, sealed));
     assertEquals(
-        List.of(Sealing.CIPHER.keyId(present), Sealing.CIPHER.keyId(former)),
+        List.of(Sealing.CIPHER.keyId(present), Sealing.CIPHER.keyId(previous)),
         Sealing.CIPHER.keyIds(both));
     byte[] next = Sealing.seal(SealFormat.SEALED, both, plain);
     assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, present, next));

@@ -69,7 +69,7 @@ class SealVectorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {SEALED_1, SEALED_2})
-  void readsAllFormerVersions(String sealed) throws Exception {
+  void readsAllPreviousVersions(String sealed) throws Exception {
     assertArrayEquals(counting(100), Sealing.open(SealFormat.SEALED, Sealing.RSA, hex(sealed)));
   }
 

@@ -42,7 +42,7 @@ final class CaKeyCredentials implements GossipCredentials {
   /**
    * {@inheritDoc}
    *
-   * <p>A file without any of the former keys was replaced too early: peers still have those, and
+   * <p>A file without any of the previous keys was replaced too early: peers still have those, and
    * what is connected stays connected.
    */
   @Override

@@ -17,17 +17,17 @@ final class JavaObjects {
    * bundles may have a JGroups of their own.
    */
   static void refuse() {
-    String former = System.getProperty(Global.DESERIALIZATION_FILTER);
+    String previous = System.getProperty(Global.DESERIALIZATION_FILTER);
     System.setProperty(Global.DESERIALIZATION_FILTER, "!*");
     try {
       MethodHandles.lookup().ensureInitialized(ObjectInputStreamWithClassloader.class);
     } catch (IllegalAccessException e) {
       throw new IllegalStateException("the class is public", e);
     } finally {
-      if (former == null) {
+      if (previous == null) {
         System.clearProperty(Global.DESERIALIZATION_FILTER);
       } else {
-        System.setProperty(Global.DESERIALIZATION_FILTER, former);
+        System.setProperty(Global.DESERIALIZATION_FILTER, previous);
       }
     }
   }

@@ -21,8 +21,8 @@ final class Throttle {
   /** Whether this kind may be logged now. */
   synchronized boolean permits(String kind) {
     long now = clock.getAsLong();
-    Long former = last.get(kind);
-    if (former != null && now - former < intervalNanos) {
+    Long previous = last.get(kind);
+    if (previous != null && now - previous < intervalNanos) {
       return false;
     }
     if (last.size() >= KINDS) {

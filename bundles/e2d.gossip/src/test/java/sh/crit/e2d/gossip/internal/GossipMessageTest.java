@@ -107,17 +107,17 @@ class GossipMessageTest {
 
   @Test
   void aMissingRecoveryIsEmpty() throws IOException {
-    String former = text(GossipMessage.of(5, FULL)).replaceAll(",\"recovery\":\\{[^}]*}", "");
+    String previous = text(GossipMessage.of(5, FULL)).replaceAll(",\"recovery\":\\{[^}]*}", "");
 
-    assertEquals(Optional.empty(), decode(former).node().recovery());
+    assertEquals(Optional.empty(), decode(previous).node().recovery());
   }
 
   @Test
   void aMissingRewindIsEmpty() throws IOException {
-    String former = text(GossipMessage.of(5, FULL)).replaceAll(",\"rewind\":\\{[^}]*}", "");
-    assertFalse(former.contains("b1@7"), former);
+    String previous = text(GossipMessage.of(5, FULL)).replaceAll(",\"rewind\":\\{[^}]*}", "");
+    assertFalse(previous.contains("b1@7"), previous);
 
-    assertEquals(Optional.empty(), decode(former).node().rewind());
+    assertEquals(Optional.empty(), decode(previous).node().rewind());
   }
 
   @Test

@@ -56,12 +56,12 @@ class PeerSightingsTest {
 
   @Test
   void aNewInstanceReplacesThePreviousOneAtItsAddress() {
-    NodeInfo former = node("a", HERE);
+    NodeInfo previous = node("a", HERE);
     NodeInfo present = node("renamed", HERE);
-    sightings.update(former, 7);
+    sightings.update(previous, 7);
 
     assertEquals(Effect.NEW, sightings.update(present, 1));
-    assertEquals(Effect.STALE, sightings.update(former, 8), "a late message");
+    assertEquals(Effect.STALE, sightings.update(previous, 8), "a late message");
     assertEquals(List.of(new PeerSighting(present, clock.get())), sightings.list());
   }
 

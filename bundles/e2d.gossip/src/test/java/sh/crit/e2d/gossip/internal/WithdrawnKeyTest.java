@@ -45,14 +45,14 @@ class WithdrawnKeyTest {
 
   @Test
   void disconnectsAPeerThatOnlyHasTheOldKey() throws Exception {
-    Path former = new TestCa(dir.resolve("former.key")).keyFile();
+    Path previous = new TestCa(dir.resolve("former.key")).keyFile();
     String next = Files.readString(new TestCa(dir.resolve("next.key")).keyFile());
-    Path first = Files.writeString(dir.resolve("1.key"), Files.readString(former) + next);
+    Path first = Files.writeString(dir.resolve("1.key"), Files.readString(previous) + next);
     Path second = Files.copy(first, dir.resolve("2.key"));
     List<HostPort> all = List.of(free("127.0.0.1"), free("127.0.0.2"), free("127.0.0.3"));
     GossipNode a = launch("a", all.get(0), first, all);
     launch("b", all.get(1), second, all);
-    GossipNode late = launch("late", all.get(2), former, all);
+    GossipNode late = launch("late", all.get(2), previous, all);
     await().atMost(PATIENCE).until(() -> reachable(a), List.of("b", "late")::equals);
     await().atMost(PATIENCE).until(() -> reachable(late), List.of("a", "b")::equals);
     assertEquals("", late.state().problem());

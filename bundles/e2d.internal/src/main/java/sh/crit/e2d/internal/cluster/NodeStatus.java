@@ -27,7 +27,7 @@ public enum NodeStatus {
   public static final String PASSWORD_REFUSED =
       "etcd serves its clients, but refuses this node's password, so the node changes nothing";
 
-  /** Likewise the reason of a voter beside a node that has returned with data of former times. */
+  /** Likewise the reason of a voter beside a node that has returned with data of previous times. */
   public static final String OLDER_CLUSTER_STOPPED =
       "etcd serves its clients, but another cluster exists, which has older data and does not run";
 }

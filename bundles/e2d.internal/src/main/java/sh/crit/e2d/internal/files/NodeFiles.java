@@ -171,7 +171,7 @@ public record NodeFiles(Path dataDir) {
   }
 
   /** A copy of an etcd whose file was replaced while it was running. */
-  public Path formerEtcd() {
+  public Path previousEtcd() {
     return home().resolve("former").resolve("etcd");
   }
 

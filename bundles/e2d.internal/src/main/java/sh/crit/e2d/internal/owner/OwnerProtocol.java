@@ -257,7 +257,7 @@ public final class OwnerProtocol {
     // The rival was this node itself if its etcd was empty for a while, and has its data back.
     boolean alone =
         nanos.getAsLong() - lastQuestionNanos > RIVAL.toNanos()
-            || askedAs.filter(former -> former.isAmong(before.rivals())).isPresent();
+            || askedAs.filter(previous -> previous.isAmong(before.rivals())).isPresent();
     Party owner =
         me.role() == Role.SERVING ? updated(record.owner(), me.asOwner()) : record.owner();
     OwnerRecord next =

@@ -16,13 +16,13 @@ import sh.crit.e2d.internal.cluster.RestoreTrace;
  * @param fingerprints of the machines on which the owner has served, by address
  * @param millis when the owner claimed the store, by its own clock
  * @param timeline the highest one in the store when the owner last wrote the record
- * @param replaced former owners, which do not simply start again; the latest first
+ * @param replaced previous owners, which do not simply start again; the latest first
  * @param mayReturn those of them that have the store back if they serve and the owner is silent
  * @param exchange the questions that every node with the owner's data answers
  * @param boots the kernels on which the owner has last served, by address. A record that 1.0.0 has
  *     written has none, and empty nodes then ask
  * @param quorum the questions that only nodes with a quorum answer
- * @param replacedMillis when the former owners before the last one were replaced. A record that
+ * @param replacedMillis when the previous owners before the last one were replaced. A record that
  *     1.0.0 has written lacks this, and the time of the last claim counts then
  */
 public record OwnerRecord(
@@ -43,9 +43,9 @@ public record OwnerRecord(
   public enum Reason {
     /** It has the highest timeline, as the first cluster of a store does. */
     TIMELINE,
-    /** The former owner's machines were back empty or gone, or it was replaced in place. */
+    /** The previous owner's machines were back empty or gone, or it was replaced in place. */
     PROOF,
-    /** The former owner did not answer. */
+    /** The previous owner did not answer. */
     SILENCE,
     /** It has served all the time, and the cluster that was restored beside it did not answer. */
     RETURN,
@@ -201,7 +201,9 @@ public record OwnerRecord(
         replacedMillis);
   }
 
-  /** Records a node's machine, adds those of members that are missing, and drops former members. */
+  /**
+   * Records a node's machine, adds those of members that are missing, and drops previous members.
+   */
   OwnerRecord servedAt(Claimant.Place place) {
     Map<String, String> known = new HashMap<>(place.members());
     known.putAll(fingerprints);
@@ -257,31 +259,33 @@ public record OwnerRecord(
         .servedAt(claimant.place());
   }
 
-  /** When a former owner was replaced; 0 if that is not known. */
-  long replacedAt(Party former) {
-    return replacedMillis.getOrDefault(key(former), millis);
+  /** When a previous owner was replaced; 0 if that is not known. */
+  long replacedAt(Party previous) {
+    return replacedMillis.getOrDefault(key(previous), millis);
   }
 
   /** The claim of a cluster that has never served does not count. */
   private Map<String, Long> replacementTimes(Party next) {
     Map<String, Long> times = new HashMap<>();
-    for (Party former : replaced) {
-      boolean served = !owner.cluster().isEmpty() || replacedMillis.containsKey(key(former));
+    for (Party previous : replaced) {
+      boolean served = !owner.cluster().isEmpty() || replacedMillis.containsKey(key(previous));
       if (served
-          && replacedAt(former) != 0
-          && !former.cluster().isEmpty()
-          && !former.isSame(next)) {
-        times.put(key(former), replacedAt(former));
+          && replacedAt(previous) != 0
+          && !previous.cluster().isEmpty()
+          && !previous.isSame(next)) {
+        times.put(key(previous), replacedAt(previous));
       }
     }
     return times;
   }
 
-  private static String key(Party former) {
-    return former.cluster() + "/" + former.term();
+  private static String key(Party previous) {
+    return previous.cluster() + "/" + previous.term();
   }
 
-  /** A former owner that has stopped beside its successor gets the store back only by a command. */
+  /**
+   * A previous owner that has stopped beside its successor gets the store back only by a command.
+   */
   OwnerRecord withoutRivals() {
     return new OwnerRecord(
         owner,
@@ -290,7 +294,7 @@ public record OwnerRecord(
         millis,
         timeline,
         replaced,
-        mayReturn.stream().filter(former -> !former.isAmong(exchange.rivals())).toList(),
+        mayReturn.stream().filter(previous -> !previous.isAmong(exchange.rivals())).toList(),
         exchange.withRivals(List.of()),
         boots,
         quorum,

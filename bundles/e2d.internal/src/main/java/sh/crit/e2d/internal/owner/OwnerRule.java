@@ -64,7 +64,9 @@ record OwnerRule(OwnerRecord record, Claimant me) {
       case EMPTY -> ofEmpty(answer);
       case DOWN -> ofDown(answer);
       case SERVING ->
-          isFormerOwner(history) ? ofFormerOwner(history, answer, skewMillis) : ofServing(answer);
+          isPreviousOwner(history)
+              ? ofPreviousOwner(history, answer, skewMillis)
+              : ofServing(answer);
     };
   }
 
@@ -174,11 +176,11 @@ record OwnerRule(OwnerRecord record, Claimant me) {
   }
 
   /** A recovery does not make replaced data current. A bare claim is known only by its machines. */
-  private boolean continues(Party former) {
+  private boolean continues(Party previous) {
     Party own = me.party();
-    return former.isSame(own)
-        || (own.isRecoveredFrom(former) && !own.isRecoveredFrom(record.owner()))
-        || (isOnMachineOf(former) && !me.past().restored());
+    return previous.isSame(own)
+        || (own.isRecoveredFrom(previous) && !own.isRecoveredFrom(record.owner()))
+        || (isOnMachineOf(previous) && !me.past().restored());
   }
 
   /**
@@ -190,16 +192,16 @@ record OwnerRule(OwnerRecord record, Claimant me) {
     return !first
         && Stream.concat(
                 Stream.of(record.owner()),
-                record.replaced().stream().takeWhile(former -> !continues(former)))
+                record.replaced().stream().takeWhile(previous -> !continues(previous)))
             .anyMatch(later -> !later.cluster().isEmpty());
   }
 
-  private boolean isFormerOwner(OwnerRecord.History history) {
+  private boolean isPreviousOwner(OwnerRecord.History history) {
     return isReplaced() || (!hasOwnersData() && me.party().isSame(history.cluster()));
   }
 
   /** A cluster that has served all the time is never stopped, and may get its store back. */
-  private Ruling ofFormerOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
+  private Ruling ofPreviousOwner(OwnerRecord.History history, Answer answer, long skewMillis) {
     long started = me.past().startedMillis();
     long replaced =
         record.replaced().stream()

@@ -52,8 +52,8 @@ public record Party(
         && !other.isRecoveredFrom(this);
   }
 
-  boolean isRecoveredFrom(Party former) {
-    return cluster.equals(former.cluster) && RestoreTime.hasJumped(former.term, 0, term, 0);
+  boolean isRecoveredFrom(Party previous) {
+    return cluster.equals(previous.cluster) && RestoreTime.hasJumped(previous.term, 0, term, 0);
   }
 
   boolean isAmong(List<Party> parties) {

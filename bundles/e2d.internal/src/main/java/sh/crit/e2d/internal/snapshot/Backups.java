@@ -49,7 +49,7 @@ public interface Backups {
 
   /**
    * The choice that the operator was last given, as when the newest keys can be had only with
-   * former users. While it is required and not made, {@link #newest} fails with its words. {@link
+   * previous users. While it is required and not made, {@link #newest} fails with its words. {@link
    * #release} makes it, with any state in the store. Returns at once.
    */
   Optional<BackupState.Choice> choice();
@@ -87,7 +87,7 @@ public interface Backups {
   Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException;
 
   /** Whether etcd's users or roles are known to have changed after a state. */
-  boolean hasFormerUsers(String id) throws E2dException;
+  boolean hasPreviousUsers(String id) throws E2dException;
 
   /** Returns what the store knows of the locks of a cluster. */
   LastSessions lastSessions(long clusterId) throws E2dException;

@@ -6,7 +6,7 @@ import java.util.List;
  * A store that was copied as it was at some time. Times are ISO-8601 in UTC.
  *
  * @param url of the new store
- * @param asOf the time by the former store's clock
+ * @param asOf the time by the previous store's clock
  * @param objects how many were copied
  * @param bytes their size
  * @param state what a restore from the new store takes: a backup, or {@code ID@REVISION}

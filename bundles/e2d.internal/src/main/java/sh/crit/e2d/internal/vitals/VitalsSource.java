@@ -15,7 +15,7 @@ public interface VitalsSource {
 
   /**
    * Calls back after each measurement that finds etcd silent, so that a node at rest reacts at
-   * once. The listener replaces the former one, and must not block.
+   * once. The listener replaces the previous one, and must not block.
    */
   default void onSilence(Runnable listener) {}
 }

@@ -335,7 +335,7 @@ class OwnerProtocolTest {
 
   @ParameterizedTest
   @CsvSource({"60, OWNER", "120, APART"})
-  void aFormerOwnerThatWasStoppedBesideItsSuccessorDoesNotReturn(
+  void aPreviousOwnerThatWasStoppedBesideItsSuccessorDoesNotReturn(
       long secondsOff, Verdict expected) {
     Node next = successor();
     store.history =

@@ -12,7 +12,7 @@ import java.util.List;
  * @param time when the bundle was made
  * @param clusterId whose data it has
  * @param node which node made it
- * @param notes what differs from the former node
+ * @param notes what differs from the previous node
  * @param next what the operator does now, in order
  */
 record BundleReport(

@@ -52,7 +52,7 @@ final class BundleRestore {
    * What is to be done.
    *
    * @param replaces whether the configuration file is there, as it was installed
-   * @param store the directory that the backup is unpacked to; empty for the former store
+   * @param store the directory that the backup is unpacked to; empty for the previous store
    */
   private record Plan(
       Path config,
@@ -151,9 +151,9 @@ final class BundleRestore {
 
   private Plan plan(Call call, Path config, Optional<Path> installed, Contents contents)
       throws E2dException {
-    Relocation former;
+    Relocation previous;
     try {
-      former = Relocation.of(contents.configuration());
+      previous = Relocation.of(contents.configuration());
     } catch (E2dException e) {
       throw refused(
           e.code(),
@@ -164,7 +164,10 @@ final class BundleRestore {
               + ")");
     }
     Path dataDir =
-        call.flag("--data-dir").map(around::resolve).or(() -> installed).orElseGet(former::dataDir);
+        call.flag("--data-dir")
+            .map(around::resolve)
+            .or(() -> installed)
+            .orElseGet(previous::dataDir);
     Optional<Path> store =
         Optional.of(new NodeFiles(dataDir).home().resolve("recovered"))
             .filter(any -> !call.has("--keep-store"));
@@ -176,8 +179,9 @@ final class BundleRestore {
             config.equals(OfflineContext.SYSTEM_WIDE) ? SYSTEM_KEYS : config.resolveSibling("pki"),
             store
                 .map(at -> at.resolve(RecoveryFiles.STORE_NAME).toUri().toString())
-                .orElseGet(former::store));
-    return new Plan(config, installed.isPresent(), place, former.to(place), former.store(), store);
+                .orElseGet(previous::store));
+    return new Plan(
+        config, installed.isPresent(), place, previous.to(place), previous.store(), store);
   }
 
   private static void requireUnused(NodeFiles files) throws IOException, E2dException {
@@ -327,11 +331,11 @@ final class BundleRestore {
                 + ", whose credentials are not in the bundle");
     notes.addAll(plan.moved().notes());
     List<String> etcds = Versions.of(around.layout()).etcds();
-    String formerEtcd = of.versions().getOrDefault("etcd", "");
-    if (!formerEtcd.isEmpty() && !etcds.contains(formerEtcd)) {
+    String previousEtcd = of.versions().getOrDefault("etcd", "");
+    if (!previousEtcd.isEmpty() && !etcds.contains(previousEtcd)) {
       notes.add(
           "the cluster ran etcd "
-              + formerEtcd
+              + previousEtcd
               + ", and this e2d comes with "
               + (etcds.isEmpty() ? "none" : String.join(" and ", etcds))
               + "; etcd.binary selects another");

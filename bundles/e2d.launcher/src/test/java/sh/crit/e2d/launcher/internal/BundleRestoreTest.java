@@ -130,7 +130,7 @@ class BundleRestoreTest {
   }
 
   @Test
-  void formerStoreIsKeptOnRequestAndKnownToHaveHadBackups() throws Exception {
+  void previousStoreIsKeptOnRequestAndKnownToHaveHadBackups() throws Exception {
     assertEquals("s3://old/etcd", restore("--keep-store", "--data-dir", "new").store());
 
     assertFalse(Files.exists(dir.resolve("new/e2d/recovered")));

@@ -104,7 +104,7 @@ final class UnsatisfiedComponents {
     return trace
         .lines()
         .filter(line -> line.startsWith(CAUSED_BY))
-        .reduce((former, latter) -> latter)
+        .reduce((previous, latter) -> latter)
         .map(line -> line.substring(CAUSED_BY.length()))
         .or(() -> trace.lines().findFirst())
         .orElse("see the log");

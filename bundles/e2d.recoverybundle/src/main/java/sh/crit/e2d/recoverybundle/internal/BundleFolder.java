@@ -26,7 +26,7 @@ import sh.crit.e2d.spi.storage.Upload;
 
 /**
  * The bundles of one cluster at {@code bundle.url}. Those of other clusters are never counted or
- * deleted: after a loss they are all that is left of the former one.
+ * deleted: after a loss they are all that is left of the previous one.
  */
 final class BundleFolder implements BundleTarget, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BundleFolder.class);

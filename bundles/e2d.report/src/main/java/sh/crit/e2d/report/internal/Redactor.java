@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.node.EffectiveConfiguration.Disclosure;
 
 /**
  * Takes out of a sentence of e2d or etcd what its author has not worded. Most rules go by form,
- * because a sentence may come from another node, an earlier version or a former configuration,
+ * because a sentence may come from another node, an earlier version or a previous configuration,
  * whose secrets this node does not know.
  */
 final class Redactor {

@@ -211,7 +211,7 @@ final class SimLife implements StandbyNode, Replication {
       }
 
       @Override
-      public boolean hasFormerUsers(String id) throws E2dException {
+      public boolean hasPreviousUsers(String id) throws E2dException {
         return false;
       }
 

@@ -281,24 +281,24 @@ final class SimSchedule {
     world.require(
         !replaced.contains(etcd) || chosen.contains(etcd),
         region.name + " takes writes after it has seen its successor");
-    Optional<SimEtcd> former =
+    Optional<SimEtcd> previous =
         role.map(ClusterRole::history)
             .flatMap(h -> clusters.stream().filter(other -> other.id == h.clusterId()).findAny());
-    if (former.isPresent() && !chosen.contains(former.get())) {
+    if (previous.isPresent() && !chosen.contains(previous.get())) {
       long upTo = promised.get(etcd);
-      requireKept(former.get(), etcd, upTo);
-      world.require(etcd.revision > former.get().revision, "revisions go back");
-      if (former.get().fences.contains(role.get().takeover().id())) {
-        replaced.add(former.get());
+      requireKept(previous.get(), etcd, upTo);
+      world.require(etcd.revision > previous.get().revision, "revisions go back");
+      if (previous.get().fences.contains(role.get().takeover().id())) {
+        replaced.add(previous.get());
       }
     }
   }
 
-  private void requireKept(SimEtcd former, SimEtcd successor, long upTo) {
-    // Keys are never deleted, so only new writes of the former cluster need another look.
-    Integer writes = former.acknowledged.size();
+  private void requireKept(SimEtcd previous, SimEtcd successor, long upTo) {
+    // Keys are never deleted, so only new writes of the previous cluster need another look.
+    Integer writes = previous.acknowledged.size();
     if (!writes.equals(compared.put(successor, writes))) {
-      former.acknowledged.forEach((key, revision) -> {
+      previous.acknowledged.forEach((key, revision) -> {
         if (revision <= upTo && !successor.keys.containsKey(key)) {
           world.require(false, key + " is lost, and no plan said so");
         }

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
  *
  * <p>etcd gives a token for name and password. It loses its tokens when it restarts, and ends one
  * that was not used for some minutes. So a call that is refused for its token gets a new one and is
- * repeated; etcd has done nothing of it. After a restore, etcd waits for the revision that a former
- * token names, so a call that takes too long gives its token up. Nobody logs in while
+ * repeated; etcd has done nothing of it. After a restore, etcd waits for the revision that a
+ * previous token names, so a call that takes too long gives its token up. Nobody logs in while
  * authentication is disabled.
  */
 public final class EtcdUser implements ClientInterceptor {

@@ -211,8 +211,8 @@ class CompanionIT {
         .until(() ->
             JsonParser.parseString(node.ask("snapshot", "list").orFail()).getAsJsonArray().size()
                 > 1);
-    String former = export(dir.resolve("former.db"), backup).orFail();
-    assertTrue(former.contains("has authentication disabled"), former);
+    String previous = export(dir.resolve("former.db"), backup).orFail();
+    assertTrue(previous.contains("has authentication disabled"), previous);
   }
 
   @Test

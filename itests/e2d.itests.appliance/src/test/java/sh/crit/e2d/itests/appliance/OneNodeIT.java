@@ -249,7 +249,7 @@ class OneNodeIT {
   @Test
   @Order(8)
   void anEmptyClusterInsteadOfLostDataNeedsAnOrder() throws IOException {
-    String former = node.awaitServing(1).get("clusterId").getAsString();
+    String previous = node.awaitServing(1).get("clusterId").getAsString();
     assertEquals(0, node.stop().exit());
     Files.move(node.files().member(), dir.resolve("given-up"));
     node.run();
@@ -263,7 +263,7 @@ class OneNodeIT {
 
     assertEquals(1, wrong.exit());
     assertEquals(0, done.exit(), done.err());
-    assertNotEquals(former, node.awaitServing(1).get("clusterId").getAsString());
+    assertNotEquals(previous, node.awaitServing(1).get("clusterId").getAsString());
     assertEquals(1, node.e2d("bootstrap", "--new").exit(), "nothing left to give up");
   }
 

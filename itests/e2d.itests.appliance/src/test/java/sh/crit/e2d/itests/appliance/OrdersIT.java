@@ -197,7 +197,7 @@ class OrdersIT {
   /** What it says would have cost the node its data, had the data been to blame. */
   @Test
   @Order(6)
-  void anEtcdThatDoesNotComeUpGivesWayToTheFormerOne() throws IOException {
+  void anEtcdThatDoesNotComeUpGivesWayToThePreviousOne() throws IOException {
     Node node = cluster.all().get(1);
     Path broken = dir.resolve("broken");
     String version = node.awaitServing(3).get("etcdVersion").getAsString().substring(0, 4) + "99";
@@ -234,7 +234,7 @@ class OrdersIT {
     await("backups as configured").until(() -> cluster.leader().ask("snapshot").exit() == 0);
     Node dead = follower();
     Node leader = cluster.leader();
-    String former = ThreeNodes.memberId(leader, dead);
+    String previous = ThreeNodes.memberId(leader, dead);
     dead.powerOff();
     long revision = write(leader, "before the removal");
     assertTrue(newestBackup(leader) < revision);
@@ -244,7 +244,7 @@ class OrdersIT {
     assertTrue(newestBackup(leader) >= revision, "the backup came first");
     dead.run();
     cluster.assertWhole();
-    assertNotEquals(former, ThreeNodes.memberId(leader, dead));
+    assertNotEquals(previous, ThreeNodes.memberId(leader, dead));
   }
 
   @Test
@@ -280,7 +280,7 @@ class OrdersIT {
     Files.writeString(store, "a file where the directory was");
     Node node = nodes.get(0);
     String name = nodes.get(1).reports("node");
-    String former = ThreeNodes.memberId(node, nodes.get(1));
+    String previous = ThreeNodes.memberId(node, nodes.get(1));
 
     Commands.Result refused = confirmed(node, "remove", name);
     assertEquals(3, node.members().size(), "nothing was changed");
@@ -290,7 +290,7 @@ class OrdersIT {
     assertTrue(refused.err().contains("Use --without-backup to continue"), refused.err());
     assertEquals(0, done.exit(), done.err());
     cluster.assertWhole();
-    assertNotEquals(former, ThreeNodes.memberId(node, nodes.get(1)));
+    assertNotEquals(previous, ThreeNodes.memberId(node, nodes.get(1)));
     Files.delete(store);
     Files.move(away, store);
   }
@@ -300,7 +300,7 @@ class OrdersIT {
   void aClusterWithUsersIsLookedAfter() throws IOException {
     Node dead = follower();
     Node leader = cluster.leader();
-    String former = ThreeNodes.memberId(leader, dead);
+    String previous = ThreeNodes.memberId(leader, dead);
     leader.etcdctl("user", "add", "root:secret").orFail();
     leader.etcdctl("auth", "enable").orFail();
 
@@ -309,7 +309,7 @@ class OrdersIT {
     dead.run();
 
     dead.awaitServing(3);
-    assertNotEquals(former, ThreeNodes.memberId(leader, dead));
+    assertNotEquals(previous, ThreeNodes.memberId(leader, dead));
     leader.e2d("snapshot").orFail();
     leader.etcdctl("auth", "disable", "--user=root:secret").orFail();
     cluster.assertWhole();

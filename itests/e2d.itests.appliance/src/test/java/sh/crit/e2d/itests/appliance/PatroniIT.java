@@ -23,7 +23,7 @@ import sh.crit.e2d.testkit.room.Slots;
 /**
  * PostgreSQL with Patroni, whose lock is in etcd. A backup contains the holder of the lock at that
  * time, and another server may hold it by the time of the restore. If the restored lock were valid,
- * the former primary would take over without the later commits.
+ * the previous primary would take over without the later commits.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -82,20 +82,20 @@ class PatroniIT {
         .orElseThrow();
   }
 
-  /** The former primary is suspended while the new one commits rows. */
+  /** The previous primary is suspended while the new one commits rows. */
   @Test
   void aRestoreLosesNoCommit() throws IOException {
-    PatroniServer former = primary();
-    PatroniServer next = servers.get(1 - servers.indexOf(former));
+    PatroniServer previous = primary();
+    PatroniServer next = servers.get(1 - servers.indexOf(previous));
     String backup = etcd.ask("snapshot").json().get("id").getAsString();
     String cluster = etcd.reports("clusterId");
-    former.switchTo(next);
+    previous.switchTo(next);
     next.awaitStatus("to lead", PatroniServer::isPrimary);
-    former.awaitStatus("to follow", PatroniServer::runs);
+    previous.awaitStatus("to follow", PatroniServer::runs);
 
     List<String> committed;
-    try (Rows client = new Rows(packages, List.of(next, former))) {
-      former.suspend();
+    try (Rows client = new Rows(packages, List.of(next, previous))) {
+      previous.suspend();
       client.awaitCommits(SOME);
       etcd.confirm("restore", backup).orFail();
       etcd.awaitStatus(
@@ -104,7 +104,7 @@ class PatroniIT {
               s.get("state").getAsString().equals("running")
                   && !s.get("clusterId").getAsString().equals(cluster));
       await("anybody to hold the lock").until(() -> !etcd.get(PatroniServer.LOCK).isEmpty());
-      former.resume();
+      previous.resume();
       client.awaitCommits(SOME);
       committed = client.committed();
     }
@@ -112,7 +112,7 @@ class PatroniIT {
     PatroniServer leader = primary();
     assertEquals(Set.of(), lost(committed, leader), leader.output());
     assertEquals(next, leader);
-    await("the former primary to follow").until(() -> lost(committed, former).isEmpty());
+    await("the former primary to follow").until(() -> lost(committed, previous).isEmpty());
     assertEquals(List.of(), primaries.twoAtOnce());
   }
 

@@ -114,7 +114,7 @@ class RestoreIT {
 
   /** Each node has the backups that it made itself, only one of them led, and all are late. */
   @Test
-  void restoresFromTheDiskOfTheFormerLeader() throws Exception {
+  void restoresFromTheDiskOfThePreviousLeader() throws Exception {
     Path disks = dir.resolve("disks");
     for (String host : ThreeNodes.HOSTS) {
       Files.createDirectories(disks.resolve(host));

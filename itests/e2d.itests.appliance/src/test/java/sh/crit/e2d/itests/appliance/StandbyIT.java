@@ -237,14 +237,14 @@ class StandbyIT {
 
   private void handsBack() {
     long written = second.put("after", "the takeover", 0);
-    Node former = east.all().get(2);
-    String done = Operations.carryOut(former, "no key was changed", "follow").answer();
+    Node previous = east.all().get(2);
+    String done = Operations.carryOut(previous, "no key was changed", "follow").answer();
     assertTrue(done.contains("this node serves"), done);
     east.all().forEach(Operations::awaitFollowing);
     second.put("after", "the way back", 0);
     second.deleteAll(SteadyLoad.PREFIX);
     awaitSame();
-    losesOnlyWhatThePlanNames(former);
+    losesOnlyWhatThePlanNames(previous);
     assertTrue(first.list().getHeader().getRevision() > written);
   }
 

@@ -129,10 +129,11 @@ class StandbyTroubleIT {
         "" + secret);
   }
 
-  private static void followsAndListsWhatOnlyItHad(Node former, Node successor) throws IOException {
-    Operations.carryOut(former, "lost", "follow");
+  private static void followsAndListsWhatOnlyItHad(Node previous, Node successor)
+      throws IOException {
+    Operations.carryOut(previous, "lost", "follow");
 
-    try (Stream<Path> files = Files.list(former.files().home())) {
+    try (Stream<Path> files = Files.list(previous.files().home())) {
       Path list = files.filter(file -> file.toString().endsWith(".jsonl")).findAny().orElseThrow();
       assertEquals(
           List.of(
@@ -141,8 +142,8 @@ class StandbyTroubleIT {
           Files.readAllLines(list).stream().filter(line -> !line.contains("lock")).toList());
     }
     successor.put("new", "followed");
-    awaitValue(former, "new", "followed");
-    assertEquals("", former.get("lost"));
+    awaitValue(previous, "new", "followed");
+    assertEquals("", previous.get("lost"));
   }
 
   @Test

@@ -36,7 +36,7 @@ final class SourceRules {
       Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
 
   /** Names of keys that a file of the newest version does not have, within a message. */
-  private static final Pattern FORMER_KEY =
+  private static final Pattern PREVIOUS_KEY =
       Pattern.compile(
           "\"[^\"]*\\b(clientAddr|peerAddr|gossipAddr|webAddr)\\b"
               + "|\"[^\"]* (requiredClusterSize|clusterToken)\\b");
@@ -69,8 +69,8 @@ final class SourceRules {
   }
 
   /** Returns messages that name a key as only older configuration files have it. */
-  static List<String> formerKeys(List<Path> sources) {
-    return matches(sources, FORMER_KEY);
+  static List<String> previousKeys(List<Path> sources) {
+    return matches(sources, PREVIOUS_KEY);
   }
 
   /** Returns lines that measure how much real time has passed, or that sleep by a delayed poll. */

@@ -42,9 +42,9 @@ class SourceRulesTest {
   void messagesNameKeysAsNewFilesDo() throws IOException {
     List<Path> others =
         SHIPPED.stream().filter(file -> !file.toString().contains("/e2d.config/")).toList();
-    assertEquals(List.of(), SourceRules.formerKeys(others));
+    assertEquals(List.of(), SourceRules.previousKeys(others));
     assertReports(
-        SourceRules::formerKeys,
+        SourceRules::previousKeys,
         """
         class Old {
           String line = "; set clientAddr";

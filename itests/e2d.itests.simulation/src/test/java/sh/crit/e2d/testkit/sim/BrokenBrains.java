@@ -258,7 +258,7 @@ enum BrokenBrains implements DecisionMaker {
     }
   },
 
-  /** Leaves its members listed at their former addresses. */
+  /** Leaves its members listed at their previous addresses. */
   KEEPS_FORMER_ADDRESSES(7, "did not become complete") {
     @Override
     Set<FaultKind> kinds() {

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 
-/** All addresses change, one node recovers the cluster, and the former addresses return. */
+/** All addresses change, one node recovers the cluster, and the previous addresses return. */
 class MovedBackSimTest {
   private final DirectedRun run = new DirectedRun(3, 0);
 

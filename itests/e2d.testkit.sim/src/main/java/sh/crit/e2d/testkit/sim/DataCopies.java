@@ -58,8 +58,8 @@ final class DataCopies {
   }
 
   /** Whether a machine is where the data on another one lists that one. */
-  private static boolean isAt(EtcdHost machine, EtcdHost former) {
-    return machine != former && listedAt(former).filter(machine.peerUrl()::equals).isPresent();
+  private static boolean isAt(EtcdHost machine, EtcdHost previous) {
+    return machine != previous && listedAt(previous).filter(machine.peerUrl()::equals).isPresent();
   }
 
   private static Optional<String> listedAt(EtcdHost host) {

@@ -27,7 +27,7 @@ record GroupPlan(
   /** The most machines that a story launches. */
   static final int MOST = 24;
 
-  /** What a platform offers. Each includes the former ones. */
+  /** What a platform offers. Each includes the previous ones. */
   enum Support {
     /** There is only discovery. */
     ADDRESSES,

@@ -45,7 +45,7 @@ final class Machine {
   private Appliance appliance;
   private String instance = "";
   private int size;
-  private int formerSize;
+  private int previousSize;
   private long resizedAt;
   private boolean awaitsDisk;
   private boolean moved;
@@ -75,7 +75,7 @@ final class Machine {
     this.host = host;
     this.name = name;
     this.size = sim.plan().size();
-    this.formerSize = size;
+    this.previousSize = size;
     NodeState first = sim.plan().cloned() ? COPIED : NodeState.NEW;
     this.diskContent = new SimDisk.DiskContent(sim.world().chance(0.5), first);
     // A monotonic clock may start at any value, also below zero.
@@ -104,7 +104,7 @@ final class Machine {
       return;
     }
     sim.world().note("n%d wants %d members", node() + 1, wanted);
-    formerSize = size;
+    previousSize = size;
     size = wanted;
     resizedAt = sim.world().now();
     if (appliance != null) {
@@ -115,7 +115,7 @@ final class Machine {
   /** Returns the smallest size on which a decision that is still being carried out may be based. */
   int smallestSize() {
     boolean lately = sim.world().now() - resizedAt < RESIZE_LINGERS;
-    return lately ? Math.min(size, formerSize) : size;
+    return lately ? Math.min(size, previousSize) : size;
   }
 
   /**

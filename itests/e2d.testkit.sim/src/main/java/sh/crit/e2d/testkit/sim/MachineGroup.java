@@ -62,10 +62,10 @@ final class MachineGroup {
   }
 
   /** Starts a new machine with the volume and the configuration of a terminated one. */
-  GroupMachine launchWithVolumeOf(GroupMachine former) {
-    GroupMachine next = create(former.zone(), former.machine().configuredName());
-    next.machine().copy(former.machine());
-    former.machine().host().disk().lose();
+  GroupMachine launchWithVolumeOf(GroupMachine previous) {
+    GroupMachine next = create(previous.zone(), previous.machine().configuredName());
+    next.machine().copy(previous.machine());
+    previous.machine().host().disk().lose();
     next.start();
     return next;
   }

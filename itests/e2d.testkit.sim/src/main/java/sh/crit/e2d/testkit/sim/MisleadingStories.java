@@ -52,12 +52,12 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
    */
   void leaveBehind() {
     run.expectEveryWrite();
-    List<GroupMachine> former = run.voters();
-    GroupMachine behind = former.get(0);
+    List<GroupMachine> previous = run.voters();
+    GroupMachine behind = previous.get(0);
     run.cutOff(List.of(behind));
     run.pass(plan.healthSeconds());
     List<GroupMachine> later = new ArrayList<>();
-    for (GroupMachine old : former) {
+    for (GroupMachine old : previous) {
       if (old != behind) {
         old.terminate();
       }
@@ -66,7 +66,7 @@ record MisleadingStories(GroupSimulation run, GroupPlan plan, MachineGroup group
       run.await(150, "the replacement", () -> run.votes(next));
       run.pass(6);
     }
-    run.awaitGone(former.subList(1, 3));
+    run.awaitGone(previous.subList(1, 3));
     List<GroupMachine> stopped = run.between(0, 3) > 0 ? later : List.of();
     stopped.forEach(GroupMachine::stop);
     run.cutOff(List.of(behind, group.launch(), group.launch()));

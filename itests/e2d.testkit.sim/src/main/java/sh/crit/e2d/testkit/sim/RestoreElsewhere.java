@@ -10,7 +10,7 @@ import java.util.List;
 final class RestoreElsewhere {
   private static final long SECOND = 1_000_000_000L;
 
-  /** What the successor is like when the former members return. */
+  /** What the successor is like when the previous members return. */
   private enum Moment {
     RUNNING,
     WITHOUT_NODES,
@@ -26,26 +26,26 @@ final class RestoreElsewhere {
   }
 
   void restore(SeededRandom random) {
-    List<Machine> former =
+    List<Machine> previous =
         sim.machines().stream().filter(m -> m.hasWorkedFor(10 * SECOND)).toList();
     List<Machine> spares =
         sim.machines().stream().filter(m -> m.host().disk().data().isEmpty()).toList();
     int size = sim.plan().size();
     boolean late = sim.world().now() > 60 * SECOND;
-    if (done || late || !sim.store().holds() || former.size() != size || spares.size() != size) {
+    if (done || late || !sim.store().holds() || previous.size() != size || spares.size() != size) {
       return;
     }
     done = true;
     sim.machines().forEach(Machine::powerOff);
-    former.forEach(machine -> machine.name(false));
-    sim.invariants().consent().giveUp(former.stream().map(Machine::host).toList());
+    previous.forEach(machine -> machine.name(false));
+    sim.invariants().consent().giveUp(previous.stream().map(Machine::host).toList());
     sim.invariants().consent().goesOnAlone();
     spares.forEach(machine -> machine.wipe(true));
     spares.forEach(Machine::startAppliance);
-    sim.world().after(120 * SECOND, () -> switchOn(former, spares, random));
+    sim.world().after(120 * SECOND, () -> switchOn(previous, spares, random));
   }
 
-  private void switchOn(List<Machine> former, List<Machine> successor, SeededRandom random) {
+  private void switchOn(List<Machine> previous, List<Machine> successor, SeededRandom random) {
     Moment moment = Moment.values()[random.below(Moment.values().length)];
     sim.world().note("the former members return, and their successor is %s", moment);
     switch (moment) {
@@ -59,9 +59,9 @@ final class RestoreElsewhere {
       case CUT_OFF -> cutOff(successor);
       case SWITCHED_OFF -> successor.forEach(Machine::powerOff);
     }
-    former.forEach(machine -> machine.name(true));
-    former.forEach(m -> sim.world().after(random.between(0, 3 * SECOND), m::startAppliance));
-    sim.world().after(90 * SECOND, () -> former.forEach(RestoreElsewhere::wipe));
+    previous.forEach(machine -> machine.name(true));
+    previous.forEach(m -> sim.world().after(random.between(0, 3 * SECOND), m::startAppliance));
+    sim.world().after(90 * SECOND, () -> previous.forEach(RestoreElsewhere::wipe));
   }
 
   private static void wipe(Machine machine) {

@@ -43,12 +43,12 @@ record RoutineStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
 
   void launchFirst() {
     run.expectService();
-    List<GroupMachine> former = run.shuffled(group.staying());
-    for (GroupMachine old : former) {
+    List<GroupMachine> previous = run.shuffled(group.staying());
+    for (GroupMachine old : previous) {
       awaitTurn(group.launch());
       old.terminate();
     }
-    run.awaitGone(former);
+    run.awaitGone(previous);
     run.awaitWhole(90);
   }
 
@@ -140,7 +140,7 @@ record RoutineStories(GroupSimulation run, GroupPlan plan, MachineGroup group) {
       run.awaitGone(List.of(old));
       long member = old.machine().host().disk().data().map(MemberData::memberId).orElse(0L);
       EtcdDisk disk = group.launchWithVolumeOf(old).machine().host().disk();
-      // Unless other nodes know that the former machine is gone, the volume may be a copy.
+      // Unless other nodes know that the previous machine is gone, the volume may be a copy.
       boolean proven = plan.has(GroupPlan.Support.STATES) && plan.size() > 1;
       run.awaitWhole(PACE + (proven ? 0 : plan.healthSeconds()));
       run.expect(

@@ -62,12 +62,12 @@ public final class GoneMachines {
       return false;
     }
     String here = context.platform().own().map(CloudMachine::id).orElse("");
-    List<Placement> former =
+    List<Placement> previous =
         placements
             .all()
             .filter(p -> p.memberId() == context.data().memberId() && !p.machine().equals(here))
             .toList();
-    return !former.isEmpty() && former.stream().allMatch(placements::isGone);
+    return !previous.isEmpty() && previous.stream().allMatch(placements::isGone);
   }
 
   /** What keeps the proof from counting without a quorum; empty if nothing is proven anyway. */

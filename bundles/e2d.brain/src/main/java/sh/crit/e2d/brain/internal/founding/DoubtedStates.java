@@ -12,7 +12,7 @@ import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * States that only the operator may choose, such as the newest keys with former users. A node
+ * States that only the operator may choose, such as the newest keys with previous users. A node
  * announces such a state like any other, and adds that it waits. If that is the best one, all nodes
  * wait, also for a state of the same backup that another node offers without doubts. The operator's
  * choice on any one node then outranks all offers.

@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
  *
  * <p>Writes that are under way during a hand-over may time out, so there are as few as possible.
  * There is none when the other voters are not a quorum by themselves, and the leadership does not
- * move back when the former leader recovers. The probation grows from 2 minutes to eight and a half
- * hours, and a quiet day or a restart of e2d resets it.
+ * move back when the previous leader recovers. The probation grows from 2 minutes to eight and a
+ * half hours, and a quiet day or a restart of e2d resets it.
  */
 final class UnhealthyLeader {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);

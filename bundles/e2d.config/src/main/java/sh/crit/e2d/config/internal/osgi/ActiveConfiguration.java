@@ -240,7 +240,7 @@ final class ActiveConfiguration {
   }
 
   /**
-   * Accepts what somebody has written to a PID, or writes the former values back.
+   * Accepts what somebody has written to a PID, or writes the previous values back.
    *
    * @param factoryPid null for an ordinary configuration
    */

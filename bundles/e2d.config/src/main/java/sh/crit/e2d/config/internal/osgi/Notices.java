@@ -17,11 +17,11 @@ final class Notices {
   /**
    * A configuration with mistakes.
    *
-   * @param former whether a previous configuration is active
+   * @param previous whether a previous configuration is active
    */
-  static List<String> rejected(List<ConfigurationProblem> problems, boolean former) {
+  static List<String> rejected(List<ConfigurationProblem> problems, boolean previous) {
     String consequence =
-        former
+        previous
             ? "; rejected, the previous configuration stays active"
             : "; rejected, and no configuration is active until this is corrected";
     List<String> lines =

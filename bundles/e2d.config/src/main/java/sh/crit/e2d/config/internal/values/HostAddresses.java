@@ -22,7 +22,7 @@ public interface HostAddresses {
    * @param recorded empty for the data of a node of 1.0.0 or older, which took the first IPv4
    *     address
    */
-  Optional<AdvertisedAddress> former(Optional<String> recorded);
+  Optional<AdvertisedAddress> previous(Optional<String> recorded);
 
   /** The address that discovery has selected earlier, if this machine still has it. */
   Optional<AdvertisedAddress> discovered(String recorded);

@@ -42,7 +42,7 @@ public final class LocalHostAddresses implements HostAddresses {
 
   private final Map<String, Lookup> lookups = new ConcurrentHashMap<>();
   private final Map<Question, AdvertisedAddress> own = new ConcurrentHashMap<>();
-  private final Map<Optional<String>, Optional<AdvertisedAddress>> former =
+  private final Map<Optional<String>, Optional<AdvertisedAddress>> previous =
       new ConcurrentHashMap<>();
 
   private final Map<String, Optional<AdvertisedAddress>> discovered = new ConcurrentHashMap<>();
@@ -73,8 +73,8 @@ public final class LocalHostAddresses implements HostAddresses {
   }
 
   @Override
-  public Optional<AdvertisedAddress> former(Optional<String> recorded) {
-    return former.computeIfAbsent(recorded, LocalHostAddresses::find);
+  public Optional<AdvertisedAddress> previous(Optional<String> recorded) {
+    return previous.computeIfAbsent(recorded, LocalHostAddresses::find);
   }
 
   @Override

@@ -66,18 +66,18 @@ final class NetworkValues {
             ? Optional.empty()
             : DiscoveredAddress.read(files.discoveredAddress())
                 .flatMap(hosts::discovered)
-                .or(() -> former(files))
+                .or(() -> previous(files))
                 .or(() -> Optional.of(hosts.own(peers, cloud)));
     this.host = given.orElseGet(() -> detected.orElseThrow().address());
   }
 
   /** A member keeps the address by which its cluster knows it, as long as the machine has it. */
-  private Optional<AdvertisedAddress> former(NodeFiles files) {
+  private Optional<AdvertisedAddress> previous(NodeFiles files) {
     if (!Files.isDirectory(files.member())) {
       return Optional.empty();
     }
     try {
-      return hosts.former(
+      return hosts.previous(
           Files.exists(files.address())
               ? Optional.of(Files.readString(files.address()).strip())
               : Optional.empty());

@@ -41,7 +41,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 /** The commands about settings, and direct changes, with the real Config Admin. */
 class SettingsOSGiTest extends PublisherFixture {
   private static final String SNAPSHOT = "sh.crit.e2d.snapshot";
-  private static final String FORMER = "snapshot: {file: \"s3://b/former\"}\n";
+  private static final String PREVIOUS = "snapshot: {file: \"s3://b/former\"}\n";
   private static final String METATYPE =
       """
       <MetaData xmlns="http://www.osgi.org/xmlns/metatype/v1.2.0">
@@ -104,7 +104,7 @@ class SettingsOSGiTest extends PublisherFixture {
   @Test
   void aCompanionsPathsAndWindowChangeLive() throws Exception {
     start(
-        FORMER
+        PREVIOUS
             + "companion: {endpoints: [127.0.0.1]}\ndataDir: "
             + directory.resolve("data")
             + "\n");
@@ -160,11 +160,11 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void anEditedFileIsRejectedUntilItsPortIsFree() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
 
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Files.writeString(
-          file, FORMER + "zone: a\nlisten: {peer: '127.0.0.1:" + taken.getLocalPort() + "'}\n");
+          file, PREVIOUS + "zone: a\nlisten: {peer: '127.0.0.1:" + taken.getLocalPort() + "'}\n");
       await().atMost(PATIENCE).until(() -> publisher.warnings().toString().contains("is in use"));
       assertEquals("", property(CORE, "zone"));
     }
@@ -174,7 +174,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void anotherEndpointIsAnotherStore() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
 
     String answer = run("set snapshot.s3.endpoint https://127.0.0.1:9000");
 
@@ -220,7 +220,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void aDirectChangeIsInForceAndWarnsUntilItIsKept() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
 
     put(SNAPSHOT, "url", "s3://b/other");
 
@@ -231,16 +231,16 @@ class SettingsOSGiTest extends PublisherFixture {
     String warning = publisher.warnings().get(0);
     assertTrue(warning.startsWith(EffectiveConfiguration.UNSAVED), warning);
     run(warning.substring(warning.indexOf("e2d config ") + "e2d config ".length()));
-    assertEquals(FORMER.replace("former", "other"), Files.readString(file));
+    assertEquals(PREVIOUS.replace("former", "other"), Files.readString(file));
     assertEquals(List.of(), publisher.warnings());
   }
 
   @Test
   void aDirectChangeOutlastsOtherEditsAndAnUpdateOfTheBundle() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     put(SNAPSHOT, "url", "s3://b/other");
 
-    Files.writeString(file, FORMER + "zone: a\n");
+    Files.writeString(file, PREVIOUS + "zone: a\n");
     await().atMost(PATIENCE).until(() -> "a".equals(property(CORE, "zone")));
     publisher.deactivate();
     publish();
@@ -254,10 +254,10 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void anEditOfTheSameKeyEndsADirectChange() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     put(SNAPSHOT, "url", "s3://b/other");
 
-    Files.writeString(file, FORMER.replace("former", "third"));
+    Files.writeString(file, PREVIOUS.replace("former", "third"));
 
     await().atMost(PATIENCE).until(publisher::warnings, List.of()::equals);
     assertEquals("s3://b/third", property(SNAPSHOT, "url"));
@@ -274,7 +274,7 @@ class SettingsOSGiTest extends PublisherFixture {
   })
   void anInvalidDirectChangeIsTakenBack(String bundle, String name, String value, String told)
       throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     String pid = "sh.crit.e2d." + bundle;
     Object before = property(pid, name);
 
@@ -287,7 +287,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void anotherEndpointRestartsTheBackups() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     long before = admin.getConfiguration(SNAPSHOT, "?").getChangeCount();
 
     run("set snapshot.s3.endpoint https://other.example");
@@ -297,7 +297,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void theWarningOfADirectChangeShowsNoToken() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
 
     put("sh.crit.e2d.etcd", "flags", "auth-token=jwt,sign-method=hidden");
 
@@ -341,7 +341,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void whatAPluginDoesNotDeclareIsLeftAlone() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     installPlugin();
 
     put("consul", "own", "kept");
@@ -356,7 +356,7 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void noConfigurationGetsPastTheCheck() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
 
     put(SNAPSHOT + "|e2d.snapshot", "url", "s3://b/other");
     assertTrue(publisher.warnings().get(0).contains("neither targeted nor factory"));
@@ -384,7 +384,7 @@ class SettingsOSGiTest extends PublisherFixture {
   @ValueSource(strings = {"", "nonsense: ["})
   void aPluginThatArrivesWhileTheFileIsUnusableGetsTheSettingsInForce(String content)
       throws Exception {
-    start(FORMER + "plugins: {settings: {consul: {port: 80}}}\n");
+    start(PREVIOUS + "plugins: {settings: {consul: {port: 80}}}\n");
     Files.writeString(file, content);
 
     installPlugin();
@@ -395,19 +395,19 @@ class SettingsOSGiTest extends PublisherFixture {
 
   @Test
   void aFileThatIsPutBackRightAfterSetIsInForceAgain() throws Exception {
-    Files.writeString(file, FORMER);
+    Files.writeString(file, PREVIOUS);
     publisher =
         new ConfigurationPublisher(framework.context(), admin, Map.of(), Duration.ofSeconds(2));
 
     run("set snapshot.file s3://b/other");
-    Files.writeString(file, FORMER);
+    Files.writeString(file, PREVIOUS);
 
     await().atMost(PATIENCE).until(() -> "s3://b/former".equals(property(SNAPSHOT, "url")));
   }
 
   @Test
   void tabOffersKeysAndValues() throws Exception {
-    start(FORMER);
+    start(PREVIOUS);
     installPlugin();
     ConfigCommand command = new ConfigCommand(publisher);
 
@@ -437,7 +437,7 @@ class SettingsOSGiTest extends PublisherFixture {
           }
         };
     framework.context().registerService(SynchronousConfigurationListener.class, second, null);
-    start(FORMER);
+    start(PREVIOUS);
     armed.set(true);
 
     put(SNAPSHOT, "compression", "gzip");

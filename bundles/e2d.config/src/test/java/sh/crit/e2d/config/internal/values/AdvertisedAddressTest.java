@@ -107,19 +107,19 @@ class AdvertisedAddressTest {
                 + (columns[0] + " | " + chosen)
                 + (own.reason().contains(inside) ? " of " + inside : ""));
         if (!chosen.startsWith("127.")
-            && !addresses.former(Optional.of(chosen)).orElseThrow().address().equals(chosen)) {
+            && !addresses.previous(Optional.of(chosen)).orElseThrow().address().equals(chosen)) {
           throw new IllegalStateException(chosen + " is not kept");
         }
         if (line.startsWith("a floating address |")
-            && addresses.former(Optional.of("10.1.0.100")).isPresent()) {
+            && addresses.previous(Optional.of("10.1.0.100")).isPresent()) {
           throw new IllegalStateException(
               "the floating address of a start without a network is kept");
         }
         if (line.startsWith("a bridge of containers |")
-            && addresses.former(Optional.of("172.17.0.1")).isPresent()) {
+            && addresses.previous(Optional.of("172.17.0.1")).isPresent()) {
           throw new IllegalStateException("the address towards containers is kept");
         }
-        if (addresses.former(Optional.of("127.0.0.1")).isPresent()) {
+        if (addresses.previous(Optional.of("127.0.0.1")).isPresent()) {
           throw new IllegalStateException("the address of a first start without a network is kept");
         }
         for (String device : List.of("eth0", "eth1", "docker0")) {

@@ -37,7 +37,7 @@ final class ClusterMemory {
    * @param endpoints those that were configured
    * @param former none or one
    */
-  record Saved(List<String> endpoints, ClusterReading followed, List<FormerCluster> former) {
+  record Saved(List<String> endpoints, ClusterReading followed, List<PreviousCluster> former) {
     Saved {
       endpoints = List.copyOf(endpoints);
       Objects.requireNonNull(followed);
@@ -71,8 +71,8 @@ final class ClusterMemory {
     }
   }
 
-  void save(ClusterReading followed, Optional<FormerCluster> former) {
-    Saved now = new Saved(configured, followed, former.stream().toList());
+  void save(ClusterReading followed, Optional<PreviousCluster> previous) {
+    Saved now = new Saved(configured, followed, previous.stream().toList());
     skipped = Math.min(skipped + 1, ROUNDS);
     if (saved
         .filter(last -> skipped < ROUNDS ? last.hasOnlyGrownTo(now) : last.equals(now))

@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.snapshot.RestoreTime;
  * <p>It stays with the cluster that it follows, also after a restart, and through members that only
  * the member list has named. Only when that cluster is gone does it accept the one at the
  * configured endpoints. IDs do not tell them apart: an initial member that restarts empty gets its
- * former IDs again. But its revision has gone back, and it does not list the others.
+ * previous IDs again. But its revision has gone back, and it does not list the others.
  */
 final class ClusterTracker {
 
@@ -44,7 +44,7 @@ final class ClusterTracker {
   private final InstantSource clock;
   private final boolean remembered;
   private Optional<ClusterReading> followed;
-  private Optional<FormerCluster> former;
+  private Optional<PreviousCluster> previous;
 
   /** The endpoints at which another cluster has answered while the followed one had a quorum. */
   private List<String> strangers = List.of();
@@ -60,7 +60,7 @@ final class ClusterTracker {
     Optional<ClusterMemory.Saved> saved = memory.load();
     remembered = saved.isPresent();
     followed = saved.map(ClusterMemory.Saved::followed);
-    former = saved.flatMap(all -> all.former().stream().findFirst());
+    previous = saved.flatMap(all -> all.former().stream().findFirst());
   }
 
   /** Asks the endpoints, and waits some seconds for those that are silent. */
@@ -76,7 +76,7 @@ final class ClusterTracker {
   /** The configured endpoints come first, in their order, except for load balancers. */
   private List<String> urls() {
     Stream<String> listed =
-        Stream.concat(followed.stream(), former.map(FormerCluster::last).stream())
+        Stream.concat(followed.stream(), previous.map(PreviousCluster::last).stream())
             .flatMap(cluster -> cluster.members().stream())
             .flatMap(member -> member.clientUrls().stream());
     return Stream.of(balancers.direct().stream(), listed, configured.stream())
@@ -93,10 +93,10 @@ final class ClusterTracker {
       followed = Optional.empty();
       memory.forget();
     }
-    returnToFormer(survey);
+    returnToPrevious(survey);
     Optional<ClusterReading> reading =
-        followed.flatMap(
-            last -> continued(survey, last).filter(now -> !isFormer(survey, last, now.endpoint())));
+        followed.flatMap(last ->
+            continued(survey, last).filter(now -> !isPrevious(survey, last, now.endpoint())));
     if (reading.isEmpty()) {
       reading = answering.stream().flatMap(url -> survey.read(url).stream()).findFirst();
       if (split
@@ -115,24 +115,24 @@ final class ClusterTracker {
   }
 
   /** A cluster that was left does not continue its successor, although it may list its members. */
-  private boolean isFormer(EndpointSurvey survey, ClusterReading last, String url) {
+  private boolean isPrevious(EndpointSurvey survey, ClusterReading last, String url) {
     return last.member(survey.answers().get(url).memberId()).isEmpty()
         && !configured.contains(url)
-        && former.isPresent();
+        && previous.isPresent();
   }
 
-  private void returnToFormer(EndpointSurvey survey) {
-    if (followed.isEmpty() || former.filter(FormerCluster::preferred).isEmpty()) {
+  private void returnToPrevious(EndpointSurvey survey) {
+    if (followed.isEmpty() || previous.filter(PreviousCluster::preferred).isEmpty()) {
       return;
     }
-    ClusterReading last = former.get().last();
+    ClusterReading last = previous.get().last();
     Optional<ClusterReading> back =
         continued(survey, last)
-            .filter(now -> FormerCluster.leftOut(last, now).size() <= last.voters() / 2);
+            .filter(now -> PreviousCluster.leftOut(last, now).size() <= last.voters() / 2);
     if (back.isPresent()) {
       LOG.warn("the previous cluster is back at {}, and is read again", back.get().endpoint());
       followed = back;
-      former = Optional.empty();
+      previous = Optional.empty();
       strangers = List.of();
     }
   }
@@ -146,13 +146,13 @@ final class ClusterTracker {
               .read(url)
               .filter(
                   now -> now.clusterId() == last.clusterId() && now.revision() >= last.revision());
-      if (reading.filter(now -> FormerCluster.leftOut(last, now).isEmpty()).isPresent()) {
+      if (reading.filter(now -> PreviousCluster.leftOut(last, now).isEmpty()).isPresent()) {
         return reading;
       }
       reading.ifPresent(changed::add);
     }
     return changed.stream()
-        .min(Comparator.comparingInt(now -> FormerCluster.leftOut(last, now).size()));
+        .min(Comparator.comparingInt(now -> PreviousCluster.leftOut(last, now).size()));
   }
 
   private boolean breaksWith(ClusterReading last, ClusterReading now) {
@@ -163,7 +163,7 @@ final class ClusterTracker {
   private Optional<ClusterView> stay(
       EndpointSurvey survey, ClusterReading last, ClusterReading now) {
     List<String> alive =
-        FormerCluster.leftOut(last, now).stream()
+        PreviousCluster.leftOut(last, now).stream()
             .flatMap(member -> survey.ofMember(last, member).limit(1))
             .toList();
     if (alive.size() <= (breaksWith(last, now) ? 0 : last.voters() / 2)) {
@@ -178,17 +178,17 @@ final class ClusterTracker {
 
   private ClusterView follow(EndpointSurvey survey, ClusterReading now) {
     followed.ifPresent(last -> noteChange(last, now));
-    former = former.flatMap(left -> left.after(survey, now, clock.millis()));
+    previous = previous.flatMap(left -> left.after(survey, now, clock.millis()));
     strangers = survey.strangers(now);
     balancers.learn(survey, now);
     followed = Optional.of(survey.reachable(now, balancers.direct()));
-    memory.save(followed.get(), former);
+    memory.save(followed.get(), previous);
     String reason = "this node is a companion to an externally managed etcd";
     return view(NodeStatus.RUNNING, reason, now.endpoint(), survey, warnings(survey, now));
   }
 
   private void noteChange(ClusterReading last, ClusterReading now) {
-    boolean mayReturn = FormerCluster.leftOut(last, now).size() > last.voters() / 2;
+    boolean mayReturn = PreviousCluster.leftOut(last, now).size() > last.voters() / 2;
     if (mayReturn || now.clusterId() != last.clusterId() || now.revision() < last.revision()) {
       LOG.warn(
           "cluster {} with {} and revision {} replaces cluster {} with {} and revision {}",
@@ -200,18 +200,18 @@ final class ClusterTracker {
           last.revision());
     }
     if (mayReturn) {
-      former = Optional.of(new FormerCluster(last, breaksWith(last, now), clock.millis()));
+      previous = Optional.of(new PreviousCluster(last, breaksWith(last, now), clock.millis()));
     }
     if (now.revision() - last.revision() > RestoreTime.BUMP / 2) {
       // Only a restore raises the revision so far, so the owner has chosen this cluster.
-      former = former.map(left -> new FormerCluster(left.last(), false, left.seenMillis()));
+      previous = previous.map(left -> new PreviousCluster(left.last(), false, left.seenMillis()));
     }
   }
 
   private List<Notice> warnings(EndpointSurvey survey, ClusterReading now) {
     List<Notice> warnings = new ArrayList<>();
-    former
-        .filter(FormerCluster::preferred)
+    previous
+        .filter(PreviousCluster::preferred)
         .ifPresent(left -> warnings.add(WarningCode.SPLIT_BRAIN.of(left.warning(now))));
     if (!strangers.isEmpty()) {
       warnings.add(
@@ -248,7 +248,9 @@ final class ClusterTracker {
         survey.freshest(
             followed
                 .map(last ->
-                    survey.ofCluster(last.clusterId()).filter(url -> !isFormer(survey, last, url)))
+                    survey
+                        .ofCluster(last.clusterId())
+                        .filter(url -> !isPrevious(survey, last, url)))
                 .orElseGet(() -> survey.answers().keySet().stream())
                 .filter(url -> !strangers.contains(url)));
     String why =

@@ -13,7 +13,7 @@ public interface DecisionMaker {
   /** As {@link sh.crit.e2d.brain.Brain#decide}. */
   Decision decide(ClusterSpec spec, Observation seen, Memory memory, long nowNanos);
 
-  /** Decides on a former observation, and includes a step that waits for its pause. */
+  /** Decides on a previous observation, and includes a step that waits for its pause. */
   default Decision plan(ClusterSpec spec, EngineState of, long nowNanos) {
     Memory then = of.decision().memory();
     Decision now = decide(spec, of.seen(), then, nowNanos);

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * Tells where a restored cluster comes from, so that its backups replace those of the former one.
+ * Tells where a restored cluster comes from, so that its backups replace those of the previous one.
  */
 final class OriginMarker {
   private static final String VOLATILE = "/_e2d";

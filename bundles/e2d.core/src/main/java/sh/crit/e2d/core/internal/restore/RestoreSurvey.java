@@ -243,11 +243,11 @@ final class RestoreSurvey implements AutoCloseable {
   private Finding inOwnStore(Ballot ballot) throws E2dException {
     Backups store = backups.get().orElseThrow(StoreRestorer::notStarted);
     Optional<Backups.Basis> basis = Optional.empty();
-    boolean formerUsers = false;
+    boolean previousUsers = false;
     try {
       basis =
           store.basis(ballot.backup(), Instant.ofEpochMilli(ballot.time()), ballot.instead() != 0);
-      formerUsers = logsIn.getAsBoolean() && store.hasFormerUsers(ballot.backup());
+      previousUsers = logsIn.getAsBoolean() && store.hasPreviousUsers(ballot.backup());
     } catch (E2dException e) {
       if (e.code() == ErrorCode.UNREACHABLE || e.code() == ErrorCode.CANCELLED) {
         throw e;
@@ -255,10 +255,10 @@ final class RestoreSurvey implements AutoCloseable {
       LOG.debug("this node's store does not have backup {}", ballot.backup(), e);
     }
     long highest = Math.max(store.highestRevision(), basis.map(Backups.Basis::revision).orElse(0L));
-    return new Finding(highest, basis.isEmpty() ? null : state(ballot, basis.get(), formerUsers));
+    return new Finding(highest, basis.isEmpty() ? null : state(ballot, basis.get(), previousUsers));
   }
 
-  private State state(Ballot ballot, Backups.Basis basis, boolean formerUsers) {
+  private State state(Ballot ballot, Backups.Basis basis, boolean previousUsers) {
     return new State(
         basis.revision(),
         TimeShift.age(ballot, basis.asOf()).toMillis(),
@@ -266,7 +266,7 @@ final class RestoreSurvey implements AutoCloseable {
             ? leases.offer(basis.leases().toBytes())
             : "",
         basis.leasesSeen(),
-        formerUsers);
+        previousUsers);
   }
 
   private static E2dException refusal(ErrorCode code, String why) {

@@ -62,7 +62,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   private final AgreedFile login;
   private final RestoreSurvey survey;
   private final TermsDecider terms;
-  private final FormerVersion former;
+  private final PreviousVersion previous;
   private final Listener listener;
   private final RunningRestores running;
   private final Supplier<Optional<Observation>> seen;
@@ -121,7 +121,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     this.login = others.agreed("restore-login", others.asker(), files.restoreLogin());
     this.survey = new RestoreSurvey(backups, others, leases, () -> !restore.loginName().isEmpty());
     this.terms = new TermsDecider(survey, leases, login, restore, others.reachable());
-    this.former = new FormerVersion(backups, others);
+    this.previous = new PreviousVersion(backups, others);
     this.shared =
         new SharedDatabase(
             files.restoreDatabase(),
@@ -287,7 +287,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
   /** A running cluster keeps its version, and a lost one gets that of its last backup. */
   private String etcdVersion(Ballot ballot) {
     String running = ballot.instead() == 0 ? "" : restore.lastVersion();
-    return running.isEmpty() ? former.of(ballot) : running;
+    return running.isEmpty() ? previous.of(ballot) : running;
   }
 
   private KnownLeases knownLeases(RestoreTerms agreed) throws E2dException {
@@ -486,7 +486,7 @@ public final class StoreRestorer implements Restorer, AutoCloseable {
     shared.close();
     readiness.close();
     survey.close();
-    former.close();
+    previous.close();
     leases.close();
     login.close();
   }

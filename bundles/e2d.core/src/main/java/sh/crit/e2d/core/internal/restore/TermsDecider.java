@@ -69,7 +69,7 @@ record TermsDecider(
   }
 
   /**
-   * The nodes keep their password only in a restore that somebody has ordered, as one of former
+   * The nodes keep their password only in a restore that somebody has ordered, as one of previous
    * users always is. Otherwise a secret that was generated anew would lock out the clients.
    */
   private String agreedLogin(

@@ -96,8 +96,8 @@ final class OperationCompletion {
 
   /** The nodes may have given the restore up, and then the cluster is what it was. */
   private static String restored(EngineState first, EngineState last) throws E2dException {
-    long former = first.seen().state().rewind().map(Rewind::clusterId).orElse(0L);
-    if (last.seen().etcd().data().value().filter(d -> d.clusterId() == former).isPresent()) {
+    long previous = first.seen().state().rewind().map(Rewind::clusterId).orElse(0L);
+    if (last.seen().etcd().data().value().filter(d -> d.clusterId() == previous).isPresent()) {
       throw new E2dException(
           ErrorCode.FAILED,
           "order.restore",

@@ -97,7 +97,7 @@ class ClusterTrackerTest {
 
   @ParameterizedTest
   @ValueSource(longs = {100, 5_000_000_000L})
-  void aResetClusterIsNotLeftWhenItsFormerMembersReturn(long revision) {
+  void aResetClusterIsNotLeftWhenItsPreviousMembersReturn(long revision) {
     etcds.stop(2, 3);
     etcds.run(ID, revision, 1);
     assertReads(1);

@@ -112,7 +112,7 @@ class ProviderPlatformTest {
   }
 
   @Test
-  void dropsTheAnswerToAFormerQuery() {
+  void dropsTheAnswerToAPreviousQuery() {
     plugin.machines =
         () -> {
           providers.select("cloud", Map.of("a", "b"), 7980);

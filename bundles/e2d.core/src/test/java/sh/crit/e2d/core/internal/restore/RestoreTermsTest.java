@@ -146,8 +146,8 @@ class RestoreTermsTest {
   }
 
   @Test
-  void formerUsersGetThePasswordOfTheProposerOnAllInitialMembers() throws Exception {
-    nodes.forEach(node -> node.formerUsers = true);
+  void previousUsersGetThePasswordOfTheProposerOnAllInitialMembers() throws Exception {
+    nodes.forEach(node -> node.previousUsers = true);
 
     n2.restorer.prepare(n2.restorer.withTerms(n1.restorer.withTerms(proposal())), "n2");
 
@@ -209,7 +209,7 @@ class RestoreTermsTest {
     long highest;
     boolean starting;
     boolean unresponsive;
-    boolean formerUsers;
+    boolean previousUsers;
     Order order;
 
     Node(int number) {
@@ -336,8 +336,8 @@ class RestoreTermsTest {
     }
 
     @Override
-    public boolean hasFormerUsers(String id) {
-      return formerUsers;
+    public boolean hasPreviousUsers(String id) {
+      return previousUsers;
     }
 
     @Override

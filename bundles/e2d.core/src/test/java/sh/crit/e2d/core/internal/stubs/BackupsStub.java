@@ -52,7 +52,7 @@ public interface BackupsStub extends Backups {
   }
 
   @Override
-  default boolean hasFormerUsers(String id) throws E2dException {
+  default boolean hasPreviousUsers(String id) throws E2dException {
     return false;
   }
 

@@ -19,7 +19,7 @@ import sh.crit.e2d.common.json.Gsons;
  * What the cluster remembers of a client's certificate. Nodes and etcd each hold a list of these,
  * and any two lists can be merged.
  *
- * @param id a digest of its public key, so that a renewed certificate replaces the former one
+ * @param id a digest of its public key, so that a renewed certificate replaces the previous one
  * @param authority the same for the CA that has signed it
  * @param notBefore in seconds since 1970
  * @param notAfter in seconds since 1970

@@ -36,7 +36,7 @@ import sh.crit.e2d.transport.tls.PemFile;
  * <p>etcd brings the list to new nodes, backups and standbys. The file keeps what a restore to an
  * earlier time would drop, and what was issued while etcd took no writes.
  *
- * <p>A renewed certificate replaces the former one in the list, whereas one that is issued under
+ * <p>A renewed certificate replaces the previous one in the list, whereas one that is issued under
  * the same name is listed beside it. Other nodes learn of a change within a minute.
  *
  * <p>While etcd takes no writes, as on a standby, a change of the list stays on the node where it
@@ -313,8 +313,8 @@ final class ClientRegister implements ClientCertificates {
       Map<String, String> problems = new HashMap<>();
       all.certificates().forEach(each -> problems.put(ClientRecord.idOf(each), ""));
       if (caKey.isPresent() && problems.size() > 1) {
-        for (X509Certificate former : all.formerOf(caKey.get())) {
-          problems.put(ClientRecord.idOf(former), "is from a CA that no longer signs");
+        for (X509Certificate previous : all.previousOf(caKey.get())) {
+          problems.put(ClientRecord.idOf(previous), "is from a CA that no longer signs");
         }
       }
       return id -> problems.getOrDefault(id, "is from a CA that this node does not trust");

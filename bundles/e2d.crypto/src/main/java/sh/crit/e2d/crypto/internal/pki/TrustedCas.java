@@ -40,7 +40,7 @@ record TrustedCas(Path file, List<X509Certificate> certificates) {
    * Returns the CAs that are being replaced: they are older than the signing one, whose key theirs
    * follow.
    */
-  List<X509Certificate> formerOf(Path caKey) throws E2dException {
+  List<X509Certificate> previousOf(Path caKey) throws E2dException {
     X509Certificate signing = of(caKey).certificate();
     try {
       List<PrivateKey> keys = PemFile.read(caKey).privateKeys();

@@ -32,7 +32,7 @@ import sh.crit.e2d.transport.EtcdUser;
  * <p>Once authentication is enabled, the file never changes the password in etcd: a secret that was
  * generated anew by mistake would lock out every client that logs in as root.
  *
- * <p>If only the file has changed, or it is gone, the node goes on with the former password until
+ * <p>If only the file has changed, or it is gone, the node goes on with the previous password until
  * it restarts, and warns. If the file is missing or empty at the start, the node refuses to start.
  */
 final class RootUser implements WarningSource {
@@ -59,7 +59,7 @@ final class RootUser implements WarningSource {
     return user;
   }
 
-  /** Keeps the former password while the file is unusable. */
+  /** Keeps the previous password while the file is unusable. */
   private String readPassword() {
     try {
       password = PasswordFile.read(file);

@@ -58,11 +58,11 @@ public final class SliceReader {
         last.damage);
   }
 
-  private Batch after(Batch former) throws IOException {
+  private Batch after(Batch previous) throws IOException {
     return LiveFile.read(
         path,
         (file, bytes) -> {
-          Batch batch = former.continued(bytes);
+          Batch batch = previous.continued(bytes);
           batch.read(file.root());
           return batch;
         });

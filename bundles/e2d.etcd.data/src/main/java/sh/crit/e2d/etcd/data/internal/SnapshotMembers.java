@@ -22,8 +22,8 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * The members in a raft snapshot, a tree of nodes in JSON. etcd up to 3.5 uses this list. A restore
- * with etcdutl 3.4 writes the new members only here, and leaves those of the former cluster in the
- * database.
+ * with etcdutl 3.4 writes the new members only here, and leaves those of the previous cluster in
+ * the database.
  */
 final class SnapshotMembers {
   private static final List<String> WAY =

@@ -216,8 +216,8 @@ class MoveAsideTest {
     try (TinyDisk disk = TinyDisk.of(200, mount)) {
       files = new NodeFiles(disk.root());
       for (String name : List.of("01Z-corrupt", "02Z-removed", "03Z-removed")) {
-        Path former = Files.createDirectories(files.aside().resolve("20260101T0000" + name));
-        Files.writeString(former.resolve("db"), name);
+        Path previous = Files.createDirectories(files.aside().resolve("20260101T0000" + name));
+        Files.writeString(previous.resolve("db"), name);
       }
       EtcdDataDirectory data = new EtcdDataDirectory(files, Clock.systemUTC());
       assertEquals(Optional.empty(), data.freeUpSpace());

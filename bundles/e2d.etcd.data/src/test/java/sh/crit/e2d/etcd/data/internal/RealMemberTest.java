@@ -241,11 +241,11 @@ class RealMemberTest {
 
   @ParameterizedTest
   @MethodSource("versions")
-  void aRestoreHasNoMembersOfTheFormerCluster(EtcdBinaries binaries) throws Exception {
+  void aRestoreHasNoMembersOfThePreviousCluster(EtcdBinaries binaries) throws Exception {
     String snapshot = dir.resolve("snapshot.db").toString();
-    try (RealEtcd former = new RealEtcd(binaries, "former", dir.resolve("former"))) {
-      former.foundAlone().awaitSettled();
-      former.tool("etcdctl", "--endpoints", former.clientUrl, "snapshot", "save", snapshot);
+    try (RealEtcd previous = new RealEtcd(binaries, "former", dir.resolve("former"))) {
+      previous.foundAlone().awaitSettled();
+      previous.tool("etcdctl", "--endpoints", previous.clientUrl, "snapshot", "save", snapshot);
     }
     try (RealEtcd etcd = etcd(binaries)) {
       etcd.tool(

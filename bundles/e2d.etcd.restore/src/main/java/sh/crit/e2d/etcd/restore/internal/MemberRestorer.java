@@ -114,7 +114,7 @@ final class MemberRestorer {
         // etcd 3.5 starts on a backup of 3.6, and makes a cluster of its own version of it.
         cleared(order, restored, "cluster");
       }
-      // An alarm names members of the former cluster, and would make the new one refuse writes.
+      // An alarm names members of the previous cluster, and would make the new one refuse writes.
       if (cleared(order, restored, "alarm")) {
         freeUpSpace(order, tool, temporary.product());
       }

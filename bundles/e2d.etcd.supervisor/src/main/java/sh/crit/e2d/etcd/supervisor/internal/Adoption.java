@@ -150,7 +150,7 @@ final class Adoption {
   }
 
   /** The flags that stand in for those of the old etcd, if the configured quota is too low. */
-  Optional<List<String>> formerFlags() throws E2dException {
+  Optional<List<String>> previousFlags() throws E2dException {
     return plan().filter(AdoptionPlan::exceedsQuota).map(plan -> List.of(plan.quotaFlag()));
   }
 
@@ -213,7 +213,7 @@ final class Adoption {
   Optional<String> warning() {
     boolean recent =
         System.currentTimeMillis() - adopted.toFile().lastModified() < WARNING_TIME.toMillis();
-    boolean large = files.database().toFile().length() >= FormerQuota.bytes(settings.flags()) / 2;
+    boolean large = files.database().toFile().length() >= PreviousQuota.bytes(settings.flags()) / 2;
     return Optional.of(WARNING)
         .filter(any -> recent || large)
         .filter(any -> history.isSet() && EtcdArguments.lacksCompaction(settings.flags()));

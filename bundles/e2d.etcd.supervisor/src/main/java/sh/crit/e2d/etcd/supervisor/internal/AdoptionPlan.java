@@ -30,7 +30,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
   }
 
   boolean exceedsQuota() {
-    return size >= FormerQuota.bytes(flags);
+    return size >= PreviousQuota.bytes(flags);
   }
 
   /** A quota in whole GiB that lets the database grow by at least half. */
@@ -53,7 +53,7 @@ record AdoptionPlan(String dataVersion, String etcdVersion, long size, List<Stri
     if (exceedsQuota()) {
       causes.add(
           "its database of %s exceeds the quota of %s, which would stop all writes"
-              .formatted(HumanText.size(size), HumanText.size(FormerQuota.bytes(flags))));
+              .formatted(HumanText.size(size), HumanText.size(PreviousQuota.bytes(flags))));
       remedies.add("set the old etcd's " + EtcdQuota.FLAG + " in etcd.flags");
     }
     return WaitingState.ADOPTION

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 /**
  * Tells the data that e2d has run from that of another etcd. A marker file in the member directory
  * travels with the data. Data of earlier releases has none, and neither has a member that is just
- * being created, so the node's files of former starts count unless the node expects a marker.
+ * being created, so the node's files of previous starts count unless the node expects a marker.
  */
 record DataOrigin(NodeFiles files) {
   private static final Logger LOGGER = LoggerFactory.getLogger(DataOrigin.class);

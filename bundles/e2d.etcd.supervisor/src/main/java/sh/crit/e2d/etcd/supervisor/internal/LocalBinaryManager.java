@@ -37,7 +37,7 @@ final class LocalBinaryManager implements BinaryManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(LocalBinaryManager.class);
 
   private final EtcdSettings settings;
-  private final FormerBinary former;
+  private final PreviousBinary previous;
   private final LongSupplier running;
   private final BinaryLocator locator;
   private final EtcdSelector selector;
@@ -67,7 +67,7 @@ final class LocalBinaryManager implements BinaryManager {
     this.selector = new EtcdSelector(settings.files(), locator);
     this.adoption = new Adoption(settings, selector, running);
     this.launch = new RunningLaunch(settings.files().etcdLaunch());
-    this.former = new FormerBinary(settings, space, selector, launch);
+    this.previous = new PreviousBinary(settings, space, selector, launch);
     this.copies = new PemCopies(settings.files().home().resolve("tls"));
     this.defragmenter = new OfflineDefragmenter(settings.files(), selector, space);
   }
@@ -250,15 +250,15 @@ final class LocalBinaryManager implements BinaryManager {
     EtcdSettings next =
         withEnoughQuota(
             choice.require(binary),
-            adoption.formerFlags().or(() -> last().map(LaunchRecord::flags)));
+            adoption.previousFlags().or(() -> last().map(LaunchRecord::flags)));
     return never
         ? next
         : next.asListed(new EtcdDataDirectory(settings.files(), Clock.systemUTC()).inspect());
   }
 
-  private EtcdSettings withEnoughQuota(List<String> flags, Optional<List<String>> former) {
+  private EtcdSettings withEnoughQuota(List<String> flags, Optional<List<String>> previous) {
     long database = settings.files().member().resolve("snap/db").toFile().length();
-    return settings.withFlags(FormerQuota.keep(flags, former, database));
+    return settings.withFlags(PreviousQuota.keep(flags, previous, database));
   }
 
   @Override
@@ -374,14 +374,14 @@ final class LocalBinaryManager implements BinaryManager {
 
   @Override
   public Path keep() throws E2dException {
-    return former.keep(running.getAsLong());
+    return previous.keep(running.getAsLong());
   }
 
   @Override
   public void preserve() throws E2dException {
     copies.refresh(settings.server());
     copies.refresh(settings.peer());
-    former.preserve(running.getAsLong());
+    previous.preserve(running.getAsLong());
   }
 
   @Override

@@ -181,7 +181,7 @@ class LocalBinaryManagerTest {
     EtcdSupervisor first = node.serving();
     String before = first.version();
     first.binaryManager().preserve();
-    assertTrue(Files.notExists(node.files.formerEtcd()));
+    assertTrue(Files.notExists(node.files.previousEtcd()));
     says("3.9.0", node.binary);
     first.binaryManager().preserve();
     first.stop(TestNode.TIMEOUT);
@@ -193,7 +193,7 @@ class LocalBinaryManagerTest {
     assertEquals(before, second.version());
     assertEquals("3.9.0", second.binaryManager().nextVersion());
     assertEquals(List.of(), second.binaryManager().difference().wanted());
-    assertEquals(node.files.formerEtcd(), second.binaryManager().keep());
+    assertEquals(node.files.previousEtcd(), second.binaryManager().keep());
   }
 
   @Test
@@ -241,7 +241,7 @@ class LocalBinaryManagerTest {
     assertTrue(e.getMessage().contains("flag provided but not defined"), e.getMessage());
   }
 
-  /** Reports etcd's own message while the former etcd still serves. */
+  /** Reports etcd's own message while the previous etcd still serves. */
   @Test
   void flagsThatEtcdRefusesAreReportedBeforeTheStart() throws Exception {
     VersionQuery.mustTake(

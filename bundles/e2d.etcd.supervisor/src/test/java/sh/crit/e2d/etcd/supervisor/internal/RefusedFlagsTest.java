@@ -164,7 +164,7 @@ class RefusedFlagsTest {
   }
 
   @Test
-  void aStandbyServesReadsWithTheFormerFlags() throws Exception {
+  void aStandbyServesReadsWithThePreviousFlags() throws Exception {
     serve(Mode.FOUND);
     configure("--cipher-suites=FOO");
     etcd.stop(Duration.ZERO);

@@ -164,7 +164,7 @@ public final class FlagChoice {
 
   /**
    * Learns from a real etcd that has ended before it served, because a trial has neither its data
-   * nor its ports. New flags get the blame, until the former ones fail too.
+   * nor its ports. New flags get the blame, until the previous ones fail too.
    */
   public void endedEarly(EtcdExit exit) {
     if (SUSPICIOUS.contains(exit.reason())) {

@@ -124,11 +124,11 @@ public final class MismatchedPeers {
   }
 
   private <A> Entry add(Map<A, Entry> entries, A address, SecurityMismatch.Kind kind) {
-    Entry former = entries.remove(address);
-    if (former == null && entries.size() >= MAX_ADDRESSES) {
+    Entry previous = entries.remove(address);
+    if (previous == null && entries.size() >= MAX_ADDRESSES) {
       entries.remove(entries.keySet().iterator().next());
     }
-    Entry entry = former == null ? new Entry() : former;
+    Entry entry = previous == null ? new Entry() : previous;
     entry.add(kind, minute());
     entry.since(minute() - MINUTES + 1);
     entries.put(address, entry);

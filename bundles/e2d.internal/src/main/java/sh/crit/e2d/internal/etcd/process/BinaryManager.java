@@ -50,7 +50,7 @@ public interface BinaryManager {
   void reviewFlags(BooleanSupplier serves) throws E2dException;
 
   /**
-   * The part of {@link #check} that finds flags for the next start, perhaps former ones.
+   * The part of {@link #check} that finds flags for the next start, perhaps previous ones.
    *
    * @throws E2dException ETCD_MISSING, or BAD_CONFIGURATION if there are none
    */

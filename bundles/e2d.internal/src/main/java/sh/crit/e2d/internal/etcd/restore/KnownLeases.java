@@ -45,7 +45,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
    *
    * @param keys the fingerprint of the keys that it had last, which is the sum of their {@link
    *     #share}s. If the database has others, a lock may have changed hands in the lost writes, and
-   *     its former holder must not get it back. The lease then ends, or stays without keys if it
+   *     its previous holder must not get it back. The lease then ends, or stays without keys if it
    *     had none
    * @param unrenewedKeys that fingerprint instead, for a long lease that nobody was seen to renew.
    *     Its keys may be locks or data, so they are never deleted for a difference. See {@link

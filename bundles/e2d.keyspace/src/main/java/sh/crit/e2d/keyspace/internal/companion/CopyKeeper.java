@@ -182,9 +182,9 @@ final class CopyKeeper implements AutoCloseable {
   }
 
   private void replace(Optional<BackupCopy> next) {
-    Optional<BackupCopy> former = copy;
+    Optional<BackupCopy> previous = copy;
     copy = next;
-    former.ifPresent(BackupCopy::close);
+    previous.ifPresent(BackupCopy::close);
   }
 
   /** Frees the copy and the watch. A later turn begins anew. */

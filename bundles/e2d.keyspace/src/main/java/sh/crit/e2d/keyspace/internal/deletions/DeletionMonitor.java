@@ -232,10 +232,10 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
     boolean changed = !findings.equals(state.findings());
     if (changed) {
       findings = state.findings();
-      List<MassDeletionView> former = views;
+      List<MassDeletionView> previous = views;
       views = state.views();
       for (MassDeletionView view : views) {
-        if (view.ended() && !view.command().isEmpty() && !former.contains(view)) {
+        if (view.ended() && !view.command().isEmpty() && !previous.contains(view)) {
           LOG.info("{}; see e2d deletions", KeyNames.hide(view.summary()));
         }
       }

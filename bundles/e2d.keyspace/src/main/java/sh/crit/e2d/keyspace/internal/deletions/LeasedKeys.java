@@ -58,9 +58,9 @@ final class LeasedKeys {
       return;
     }
     if (size >= slots.length / 4 * 3) {
-      long[] former = slots;
-      slots = new long[2 * former.length];
-      Arrays.stream(former).filter(each -> each != 0).forEach(each -> slots[slot(each)] = each);
+      long[] previous = slots;
+      slots = new long[2 * previous.length];
+      Arrays.stream(previous).filter(each -> each != 0).forEach(each -> slots[slot(each)] = each);
     }
     slots[slot(hash)] = hash;
     size++;

@@ -78,8 +78,8 @@ final class BackwardChanges {
   }
 
   private void read() throws E2dException {
-    long former = past.beforeRestore(unread);
-    long after = Math.max(former, unread - stretch);
+    long previous = past.beforeRestore(unread);
+    long after = Math.max(previous, unread - stretch);
     KeySample leased = new KeySample();
     bytes = 0;
     overflowed = false;
@@ -91,7 +91,7 @@ final class BackwardChanges {
       stretch = unread - first + 1;
       unread = first - 1;
     } else {
-      stretch = after == former ? FIRST_STRETCH : 2 * stretch;
+      stretch = after == previous ? FIRST_STRETCH : 2 * stretch;
       unread = !gaps.isEmpty() && after <= past.oldest() ? 0 : after;
     }
   }

@@ -59,18 +59,19 @@ final class Replacements {
    *
    * @param sameKey whether etcd has kept the key without a break, which tells encrypted ones apart
    */
-  void add(ApiObject former, ApiObject present, long created, boolean sameKey) throws E2dException {
-    boolean readable = !former.uid().isEmpty() && !present.uid().isEmpty();
-    boolean same = readable ? former.uid().equals(present.uid()) : sameKey;
-    if (former.isEncrypted() || present.isEncrypted()) {
+  void add(ApiObject previous, ApiObject present, long created, boolean sameKey)
+      throws E2dException {
+    boolean readable = !previous.uid().isEmpty() && !present.uid().isEmpty();
+    boolean same = readable ? previous.uid().equals(present.uid()) : sameKey;
+    if (previous.isEncrypted() || present.isEncrypted()) {
       checkEncrypted(present, same);
     }
     if (!same) {
       lose(present, created);
     }
-    checkStorage(former, present);
-    checkControl(former, present);
-    if (!former.spec().equals(present.spec()) || present.isEncrypted()) {
+    checkStorage(previous, present);
+    checkControl(previous, present);
+    if (!previous.spec().equals(present.spec()) || present.isEncrypted()) {
       noteOtherSpec(present);
     }
     if (lost.size() > MAX_NEW_UIDS || respecified.size() > MAX_OTHER_SPECS) {
@@ -129,11 +130,11 @@ final class Replacements {
         .map(owners::get);
   }
 
-  private static void checkStorage(ApiObject former, ApiObject present) throws E2dException {
+  private static void checkStorage(ApiObject previous, ApiObject present) throws E2dException {
     Optional<?> bound =
         Storage.isVolume(present.id()) ? Storage.binding(present) : Storage.volumeOf(present);
     Optional<?> wasBound =
-        Storage.isVolume(former.id()) ? Storage.binding(former) : Storage.volumeOf(former);
+        Storage.isVolume(previous.id()) ? Storage.binding(previous) : Storage.volumeOf(previous);
     if (bound.isPresent() && !bound.equals(wasBound)) {
       throw refused(
           present,
@@ -141,7 +142,7 @@ final class Replacements {
           "specify a later state with --at");
     }
     // The garbage collector may remember such an owner as deleted, even if it is back.
-    if (Storage.isEither(present.id()) && !present.owners().containsAll(former.owners())) {
+    if (Storage.isEither(present.id()) && !present.owners().containsAll(previous.owners())) {
       throw refused(
           present,
           "which has since lost an owner reference, so Kubernetes may garbage-collect it and erase the data",
@@ -149,27 +150,27 @@ final class Replacements {
     }
   }
 
-  private static void checkControl(ApiObject former, ApiObject present) throws E2dException {
-    Optional<String> lowered = Workloads.lowered(former, present);
+  private static void checkControl(ApiObject previous, ApiObject present) throws E2dException {
+    Optional<String> lowered = Workloads.lowered(previous, present);
     if (lowered.isPresent()) {
       throw refused(
           present,
           "and lower its " + lowered.get() + ", so Kubernetes would delete what exceeds that",
           "lower it with kubectl first");
     }
-    if (former.is(Workloads.PODS) && differ(former, present, "spec:2.nodeName:10")) {
+    if (previous.is(Workloads.PODS) && differ(previous, present, "spec:2.nodeName:10")) {
       throw refused(present, "and remove it from its node, which would kill it", "delete it first");
     }
     String type = "spec:2.type:4";
-    if (former.is("services")
+    if (previous.is("services")
         && present.fields().text(type).equals("LoadBalancer")
-        && differ(former, present, type)) {
+        && differ(previous, present, type)) {
       throw refused(
           present,
           "so that Kubernetes would delete its load balancer",
           "change its type with kubectl first");
     }
-    if (former.is("nodes") && !evictions(present).containsAll(evictions(former))) {
+    if (previous.is("nodes") && !evictions(present).containsAll(evictions(previous))) {
       throw refused(
           present,
           "and restore a taint for which Kubernetes evicts pods",
@@ -177,8 +178,8 @@ final class Replacements {
     }
   }
 
-  private static boolean differ(ApiObject former, ApiObject present, String path) {
-    return !former.fields().text(path).equals(present.fields().text(path));
+  private static boolean differ(ApiObject previous, ApiObject present, String path) {
+    return !previous.fields().text(path).equals(present.fields().text(path));
   }
 
   private static List<String> evictions(ApiObject node) {

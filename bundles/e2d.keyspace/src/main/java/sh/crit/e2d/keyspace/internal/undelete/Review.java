@@ -119,14 +119,14 @@ final class Review {
 
   /** An object that is younger than the state may be one that an earlier run has brought back. */
   private void gatherLater(ApiObject object) throws E2dException {
-    Optional<ApiObject> former =
+    Optional<ApiObject> previous =
         ObjectState.returning(survey.state(), survey.roots()).at(object.key());
-    if (former.filter(it -> !it.isEncrypted() && it.uid().equals(object.uid())).isPresent()) {
+    if (previous.filter(it -> !it.isEncrypted() && it.uid().equals(object.uid())).isPresent()) {
       relations.addOfState(object);
       return;
     }
     relations.addSuccessor(object);
-    if (former.isPresent() && bearsOnVolumes(object)) {
+    if (previous.isPresent() && bearsOnVolumes(object)) {
       relations.doubtClaims();
     }
   }

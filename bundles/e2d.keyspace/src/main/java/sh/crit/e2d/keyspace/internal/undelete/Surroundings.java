@@ -20,9 +20,9 @@ final class Surroundings {
 
   Surroundings(Survey survey, Past.Reading past) throws E2dException {
     roots = survey.roots();
-    ObjectState former = ObjectState.returning(survey.state(), roots);
+    ObjectState previous = ObjectState.returning(survey.state(), roots);
     survey.forEachCandidate(
-        (place, key) -> former.read(key).filter(it -> !it.isForeign()).ifPresent(this::add));
+        (place, key) -> previous.read(key).filter(it -> !it.isForeign()).ifPresent(this::add));
     if (!groups.isEmpty()) {
       addDependents(past);
     }

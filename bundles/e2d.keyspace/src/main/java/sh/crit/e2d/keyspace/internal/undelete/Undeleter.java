@@ -30,10 +30,10 @@ import sh.crit.e2d.keyspace.internal.past.PastFiles;
 /**
  * Makes the plans of undeletions, keeps them until they are confirmed, and carries them out.
  *
- * <p>It knows the owner references and finalizers of operators, but not what they make of a former
- * spec. An entry of a queue returns as it was. An operation with --overwrite on a terminating
- * namespace does not stop a pass of the namespace controller that has begun, and controllers may
- * replace some of the objects before a second run.
+ * <p>It knows the owner references and finalizers of operators, but not what they make of a
+ * previous spec. An entry of a queue returns as it was. An operation with --overwrite on a
+ * terminating namespace does not stop a pass of the namespace controller that has begun, and
+ * controllers may replace some of the objects before a second run.
  */
 final class Undeleter implements Undeletions, AutoCloseable {
   private static final int MAX_PLANS = 3;

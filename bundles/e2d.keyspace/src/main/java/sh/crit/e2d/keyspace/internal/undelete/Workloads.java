@@ -61,17 +61,17 @@ final class Workloads {
     return LIMITS.containsKey(object.id().resource());
   }
 
-  /** Says which limit a former version of a workload would lower, and how far. */
-  static Optional<String> lowered(ApiObject former, ApiObject present) {
-    if (former.is("jobs")
-        && former.fields().has(TIME_TO_LIVE)
+  /** Says which limit a previous version of a workload would lower, and how far. */
+  static Optional<String> lowered(ApiObject previous, ApiObject present) {
+    if (previous.is("jobs")
+        && previous.fields().has(TIME_TO_LIVE)
         && !present.fields().has(TIME_TO_LIVE)) {
       return Optional.of(
-          "time to live from unlimited to " + former.fields().text(TIME_TO_LIVE) + " s");
+          "time to live from unlimited to " + previous.fields().text(TIME_TO_LIVE) + " s");
     }
-    for (String path : LIMITS.getOrDefault(former.id().resource(), List.of())) {
+    for (String path : LIMITS.getOrDefault(previous.id().resource(), List.of())) {
       long from = present.fields().number(path).orElse(0);
-      long to = former.fields().number(path).orElse(from);
+      long to = previous.fields().number(path).orElse(from);
       if (to < from) {
         return Optional.of(path.replaceAll("spec:2\\.|:\\d+", "") + " from " + from + " to " + to);
       }

@@ -144,10 +144,10 @@ public final class LiveScan {
     }
 
     private void grow() {
-      long[] former = slots;
-      slots = new long[Math.max(8, 2 * former.length)];
-      used += (long) Long.BYTES * (slots.length - former.length);
-      for (long hash : former) {
+      long[] previous = slots;
+      slots = new long[Math.max(8, 2 * previous.length)];
+      used += (long) Long.BYTES * (slots.length - previous.length);
+      for (long hash : previous) {
         if (hash != 0) {
           slots[slot(hash)] = hash;
         }

@@ -248,7 +248,7 @@ class PastTest {
   }
 
   @Test
-  void aFormerClusterWhoseRevisionsAreUsedAgainIsLeftOut() throws Exception {
+  void aPreviousClusterWhoseRevisionsAreUsedAgainIsLeftOut() throws Exception {
     restoreWith();
     bench.record();
     bench.compact();

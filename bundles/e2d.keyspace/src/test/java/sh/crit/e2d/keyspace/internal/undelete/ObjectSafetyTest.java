@@ -105,8 +105,8 @@ class ObjectSafetyTest {
         "services/specs|'type':'ClusterIP'|'type':'LoadBalancer'|delete its load balancer",
         "jobs|'ttlSecondsAfterFinished':5|'parallelism':1|time to live"
       })
-  void noFormerSpecEndsWhatRuns(String resource, String former, String present, String words) {
-    k.put(resource + "/n/w", workload(former));
+  void noPreviousSpecEndsWhatRuns(String resource, String previous, String present, String words) {
+    k.put(resource + "/n/w", workload(previous));
     k.mark();
     k.put(resource + "/n/w", workload(present));
     k.assertRefused(OVERWRITE, words);

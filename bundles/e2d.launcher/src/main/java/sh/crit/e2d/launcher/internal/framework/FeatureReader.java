@@ -43,7 +43,7 @@ public final class FeatureReader {
    * Builds before 1.0.0 had these files in features/, where they stay if an archive is unpacked
    * over the installation. They would bring a node's bundles into every mode.
    */
-  private static final Set<String> FORMER =
+  private static final Set<String> PREVIOUS =
       Set.of("core", "db", "discovery", "recovery", "report", "vitals", "web");
 
   private static final String OWN = "sh.crit.e2d:e2d.feature.";
@@ -97,7 +97,7 @@ public final class FeatureReader {
     files.add(layout.feature(mode));
     for (Path file : files) {
       Feature feature = parse(file);
-      if (isFormer(feature)) {
+      if (isPrevious(feature)) {
         continue;
       }
       for (FeatureBundle bundle : feature.getBundles()) {
@@ -113,9 +113,9 @@ public final class FeatureReader {
     return new Assembly(ordered, configurations, plugins);
   }
 
-  private static boolean isFormer(Feature feature) {
+  private static boolean isPrevious(Feature feature) {
     String id = feature.getID().getGroupId() + ":" + feature.getID().getArtifactId();
-    return id.startsWith(OWN) && FORMER.contains(id.substring(OWN.length()));
+    return id.startsWith(OWN) && PREVIOUS.contains(id.substring(OWN.length()));
   }
 
   private Feature parse(Path file) throws E2dException {

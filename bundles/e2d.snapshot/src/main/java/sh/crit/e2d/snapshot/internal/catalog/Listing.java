@@ -116,9 +116,9 @@ public record Listing(
         .map(Entry::origin)
         .map(head -> {
           Set<Long> ancestors = new LinkedHashSet<>();
-          long former = head.timeline().follows();
-          while (former != 0 && former != head.clusterId() && ancestors.add(former)) {
-            former = lastOwnedBy(former).map(e -> e.origin().timeline().follows()).orElse(0L);
+          long previous = head.timeline().follows();
+          while (previous != 0 && previous != head.clusterId() && ancestors.add(previous)) {
+            previous = lastOwnedBy(previous).map(e -> e.origin().timeline().follows()).orElse(0L);
           }
           return new OwnerRecord.History(
               head.party(),

@@ -45,9 +45,9 @@ public record Origin(
     return !etcdVersion.isEmpty() && !Lineage.isSameLine(etcdVersion, current);
   }
 
-  /** Whether a recovery that may have lost writes lies between a former state and this one. */
-  public boolean hasJumpedSince(Origin former) {
-    return RestoreTime.hasJumped(former.term, former.revision, term, revision);
+  /** Whether a recovery that may have lost writes lies between a previous state and this one. */
+  public boolean hasJumpedSince(Origin previous) {
+    return RestoreTime.hasJumped(previous.term, previous.revision, term, revision);
   }
 
   public Origin on(Timeline other) {

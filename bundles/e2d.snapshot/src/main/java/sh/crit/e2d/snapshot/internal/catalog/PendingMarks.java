@@ -139,7 +139,7 @@ public final class PendingMarks {
     }
   }
 
-  /** The first changes after a backup are stored with the former one. */
+  /** The first changes after a backup are stored with the previous one. */
   private static boolean follows(Listing listing, Place chunk, Entry backup) {
     return chunk.from() > backup.origin().revision()
         && listing.entry(chunk.base()).filter(backup::sameTimeline).isPresent();

@@ -82,9 +82,10 @@ public record Timeline(long number, boolean diverged, long follows) {
     return numbered;
   }
 
-  private static boolean goesOnFrom(Entry entry, Entry former) {
-    return entry.id().equals(former.id())
-        || (entry.sameCluster(former) && entry.origin().revision() >= former.origin().revision());
+  private static boolean goesOnFrom(Entry entry, Entry previous) {
+    return entry.id().equals(previous.id())
+        || (entry.sameCluster(previous)
+            && entry.origin().revision() >= previous.origin().revision());
   }
 
   /**

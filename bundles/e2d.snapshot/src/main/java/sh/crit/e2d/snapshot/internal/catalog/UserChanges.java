@@ -27,8 +27,8 @@ public final class UserChanges {
   /** The version of the users that a timeline had, at that revision or after it. */
   private record Sighting(long timeline, long term, long version, long revision) {
     /** A jump ends a timeline even if its number goes on, as in {@link Entry#sameTimeline}. */
-    boolean hasJumpedSince(Sighting former) {
-      return RestoreTime.hasJumped(former.term, former.revision, term, revision);
+    boolean hasJumpedSince(Sighting previous) {
+      return RestoreTime.hasJumped(previous.term, previous.revision, term, revision);
     }
 
     static Sighting of(Origin seen) {
@@ -144,7 +144,7 @@ public final class UserChanges {
         backup.equals(base.id()) && (note.isOf(base.origin()) || base.origin().authVersion() == 0);
     noted |= here || (certain && note.equals(UsersNote.UNREADABLE));
     boolean same = note.clusterId() == base.origin().clusterId();
-    add(same, new Sighting(note.timeline(), term, note.formerVersion(), note.until()));
+    add(same, new Sighting(note.timeline(), term, note.previousVersion(), note.until()));
     add(same, new Sighting(note.timeline(), term, note.authVersion(), note.until()));
   }
 

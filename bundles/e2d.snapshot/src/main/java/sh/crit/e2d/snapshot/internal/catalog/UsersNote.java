@@ -19,10 +19,10 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param timeline the number of that cluster's timeline
  * @param authVersion the latest that was seen there; 0 if unknown
  * @param formerVersion that of the backup; 0 if unknown, or if the backup is of another timeline
- * @param until the last revision that is known to have had the former version
+ * @param until the last revision that is known to have had the previous version
  */
 public record UsersNote(
-    long clusterId, long timeline, long authVersion, long formerVersion, long until) {
+    long clusterId, long timeline, long authVersion, long previousVersion, long until) {
   /** Stands for a note that exists, but cannot be read. */
   static final UsersNote UNREADABLE = new UsersNote(0, 0, 0, 0, 0);
 
@@ -32,10 +32,10 @@ public record UsersNote(
       String clusterId, long timeline, long authVersion, long formerVersion, long until) {}
 
   /** A note on the users of a backup's own timeline. */
-  public static UsersNote after(Entry backup, long formerVersion, long until, long authVersion) {
+  public static UsersNote after(Entry backup, long previousVersion, long until, long authVersion) {
     Origin origin = backup.origin();
     return new UsersNote(
-        origin.clusterId(), origin.timeline().number(), authVersion, formerVersion, until);
+        origin.clusterId(), origin.timeline().number(), authVersion, previousVersion, until);
   }
 
   /**
@@ -116,15 +116,15 @@ public record UsersNote(
   /** The earlier note stays if it is of another timeline, because it tells when the users ended. */
   private UsersNote with(UsersNote earlier) {
     if (earlier.clusterId != clusterId || earlier.timeline != timeline) {
-      return earlier.equals(UNREADABLE) || formerVersion != 0 ? this : earlier;
+      return earlier.equals(UNREADABLE) || previousVersion != 0 ? this : earlier;
     }
     UsersNote longer = earlier.until >= until ? earlier : this;
     long latest = Math.max(authVersion, earlier.authVersion);
-    return new UsersNote(clusterId, timeline, latest, longer.formerVersion, longer.until);
+    return new UsersNote(clusterId, timeline, latest, longer.previousVersion, longer.until);
   }
 
   private String text() {
-    Json json = new Json(HexId.format(clusterId), timeline, authVersion, formerVersion, until);
+    Json json = new Json(HexId.format(clusterId), timeline, authVersion, previousVersion, until);
     return Sidecar.checked(Gsons.PRETTY.toJson(json)) + "\n";
   }
 }

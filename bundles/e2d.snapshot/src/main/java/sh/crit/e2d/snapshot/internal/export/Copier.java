@@ -85,11 +85,11 @@ public record Copier(
               .map(Entry::id)
               .collect(Collectors.toSet()));
       Listing before = there.listing();
-      for (Entry former : others) {
-        progress.accept("some of the latest changes follow backup " + former.id());
-        Entry placed = placed(listing, before, former);
-        noteUsers(Point.of(former), from, placed, there);
-        copy(from, former.object(), placed, there, progress);
+      for (Entry previous : others) {
+        progress.accept("some of the latest changes follow backup " + previous.id());
+        Entry placed = placed(listing, before, previous);
+        noteUsers(Point.of(previous), from, placed, there);
+        copy(from, previous.object(), placed, there, progress);
       }
       Entry entry = placed(listing, before, described(from, wanted, progress));
       noteUsers(Point.of(wanted), from, entry, there);

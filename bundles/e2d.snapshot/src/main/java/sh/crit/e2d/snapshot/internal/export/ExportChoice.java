@@ -147,14 +147,14 @@ record ExportChoice(
    */
   private void requireUndoubted(Point newest) throws E2dException {
     Entry base = newest.chain().base();
-    Optional<Entry> former =
+    Optional<Entry> previous =
         history()
             .filter(e -> e.origin().timeline().number() < base.origin().timeline().number())
             .max(Comparator.comparingLong(e -> e.origin().revision()));
-    if (former.isEmpty()) {
+    if (previous.isEmpty()) {
       return;
     }
-    long reached = points.reach(catalog, listing, former.get());
+    long reached = points.reach(catalog, listing, previous.get());
     Entry first = history().filter(base::sameTimeline).reduce(base, (later, earlier) -> earlier);
     boolean recent = first.time().isAfter(now.minus(DOUBT)) && first.origin().revision() < reached;
     if (recent || newest.revision() < reached) {
@@ -168,7 +168,7 @@ record ExportChoice(
                   reached,
                   first.origin().revision(),
                   HumanText.time(first.time()),
-                  former.get().id(),
+                  previous.get().id(),
                   reached));
     }
   }

@@ -103,7 +103,7 @@ public record HistoryReader(
     void addTimelines(Optional<Entry> newest, long compacted) throws E2dException {
       long below = Long.MAX_VALUE;
       long number = Long.MAX_VALUE;
-      for (Optional<Entry> next = newest; next.isPresent(); next = former(next.get())) {
+      for (Optional<Entry> next = newest; next.isPresent(); next = previous(next.get())) {
         List<Entry> timeline =
             listing.entries().stream()
                 .filter(next.get()::sameTimeline)
@@ -123,7 +123,7 @@ public record HistoryReader(
     }
 
     /** Returns a backup of the timeline that the one of this backup has replaced. */
-    private Optional<Entry> former(Entry later) {
+    private Optional<Entry> previous(Entry later) {
       Timeline timeline = later.origin().timeline();
       return listing.entries().stream()
           .filter(e -> !numbers.containsKey(e.id()))

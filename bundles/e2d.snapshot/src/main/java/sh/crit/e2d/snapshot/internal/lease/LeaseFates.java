@@ -22,13 +22,13 @@ import sh.crit.e2d.spi.storage.Store;
  * Tells from a cluster's record which of its leases a restored state still has. Times are
  * milliseconds since 1970.
  *
- * <p>A lock must not return to a former holder. So if a lease has gained or lost keys in the writes
- * that are lost, it does not keep those of the restored state.
+ * <p>A lock must not return to a previous holder. So if a lease has gained or lost keys in the
+ * writes that are lost, it does not keep those of the restored state.
  *
  * <p>A long lease that nobody renews yet may hold locks or data. If its keys differ, they move to a
- * lease that no client knows, so that both expire. With the old ID, a former holder could renew the
- * lease while its lock runs out. When later states are given up on purpose, later renewals do not
- * count.
+ * lease that no client knows, so that both expire. With the old ID, a previous holder could renew
+ * the lease while its lock runs out. When later states are given up on purpose, later renewals do
+ * not count.
  *
  * @param revision of the state
  * @param asOf the time of the state's last write, or of its backup

@@ -26,7 +26,7 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
  * only news. Safe for several threads.
  *
  * <p>It looks every second at up to 50 short or renewed leases, and otherwise every 10 seconds. A
- * lock that changes hands after the last look can return to its former holder. The locks and
+ * lock that changes hands after the last look can return to its previous holder. The locks and
  * elections of etcd are recognised if etcd chose the ID of their lease and a look saw them.
  *
  * <p>The record lies beside the chunks. The remaining time is not written into a restored lease,

@@ -40,12 +40,12 @@ final class LeaseTracker {
    * A lease with the deadline that etcd has told.
    *
    * @param pace the time between its last two renewals that were seen; 0 if there were none, and
-   *     {@link #FORMER} for a lease of the record of an earlier term
+   *     {@link #PREVIOUS} for a lease of the record of an earlier term
    * @param seen when it was last alive, at the latest
    */
   private record Tracked(Lease lease, long pace, long seen) {
     /** An election renews all leases, which says nothing of their clients. */
-    static final long FORMER = -1;
+    static final long PREVIOUS = -1;
 
     /** Whether a client keeps it alive, or has taken a lock with it. */
     boolean isSession() {
@@ -62,7 +62,7 @@ final class LeaseTracker {
     before.ifPresent(record -> {
       moments.addAll(record.moments());
       for (Lease lease : record.leases()) {
-        tracked.put(lease.id(), new Tracked(lease, Tracked.FORMER, record.last().millis()));
+        tracked.put(lease.id(), new Tracked(lease, Tracked.PREVIOUS, record.last().millis()));
       }
     });
   }
@@ -177,10 +177,10 @@ final class LeaseTracker {
           now.millis());
     }
     long gained = deadline - before.lease().deadline();
-    if (before.pace() != Tracked.FORMER && Math.abs(gained) <= TOLERANCE_MILLIS) {
+    if (before.pace() != Tracked.PREVIOUS && Math.abs(gained) <= TOLERANCE_MILLIS) {
       return new Tracked(before.lease(), before.pace(), now.millis());
     }
-    long pace = before.pace() == Tracked.FORMER ? 0 : Math.max(0, gained);
+    long pace = before.pace() == Tracked.PREVIOUS ? 0 : Math.max(0, gained);
     return new Tracked(withDeadline(before.lease(), deadline), pace, now.millis());
   }
 

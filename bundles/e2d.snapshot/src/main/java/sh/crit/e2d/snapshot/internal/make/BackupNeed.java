@@ -146,9 +146,9 @@ final class BackupNeed {
 
   /** It may have been replaced because its data differed, which this node need not have heard. */
   private boolean hasLostMember(Entry base) throws E2dException {
-    Set<Long> former = new HashSet<>(base.agreement().agreed());
-    former.add(base.agreement().member());
-    member.members().forEach(present -> former.remove(present.id()));
-    return former.stream().anyMatch(id -> id != 0);
+    Set<Long> previous = new HashSet<>(base.agreement().agreed());
+    previous.add(base.agreement().member());
+    member.members().forEach(present -> previous.remove(present.id()));
+    return previous.stream().anyMatch(id -> id != 0);
   }
 }

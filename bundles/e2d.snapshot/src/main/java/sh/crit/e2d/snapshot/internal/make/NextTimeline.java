@@ -23,12 +23,12 @@ final class NextTimeline {
       throws E2dException {
     if (listing.entries().isEmpty()) {
       // The cluster that this one is a copy of may still live, and claim the store.
-      return Timeline.first(marker.run().map(RestoreMarker::former).orElse(0L));
+      return Timeline.first(marker.run().map(RestoreMarker::previous).orElse(0L));
     }
-    Origin former = listing.head().map(Entry::origin).orElse(Origin.UNKNOWN);
-    long follows = former.timeline().follows();
-    if (former.clusterId() != now.clusterId()) {
-      follows = !ordered && listing.headOf(now.clusterId()).isEmpty() ? former.clusterId() : 0;
+    Origin previous = listing.head().map(Entry::origin).orElse(Origin.UNKNOWN);
+    long follows = previous.timeline().follows();
+    if (previous.clusterId() != now.clusterId()) {
+      follows = !ordered && listing.headOf(now.clusterId()).isEmpty() ? previous.clusterId() : 0;
     }
     return listing.entries().stream()
         .map(e -> e.origin().timeline())

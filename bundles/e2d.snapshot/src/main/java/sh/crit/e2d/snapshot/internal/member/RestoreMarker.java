@@ -41,7 +41,7 @@ public record RestoreMarker(String backup, String instead, String time, String c
   }
 
   /** The cluster of which this one is a copy or the successor; 0 if it is not known. */
-  public long former() {
+  public long previous() {
     return cluster == null || !cluster.matches("[0-9a-f]{1,16}") ? 0 : HexId.parse(cluster);
   }
 
@@ -57,8 +57,8 @@ public record RestoreMarker(String backup, String instead, String time, String c
   public boolean isFrom(Listing listing) {
     return listing.entries().stream()
         .filter(e -> !e.origin().timeline().diverged())
-        .anyMatch(
-            e -> e.id().equals(base()) || (former() != 0 && e.origin().clusterId() == former()));
+        .anyMatch(e ->
+            e.id().equals(base()) || (previous() != 0 && e.origin().clusterId() == previous()));
   }
 
   public Claimant.Past addTo(Claimant.Past past, Listing listing) {

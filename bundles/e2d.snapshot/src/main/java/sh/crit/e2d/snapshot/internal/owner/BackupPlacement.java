@@ -122,13 +122,13 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
     }
   }
 
-  /** A member without a quorum does not show that a former owner is back. */
+  /** A member without a quorum does not show that a previous owner is back. */
   private Claimant claimant(Listing listing, Origin now, boolean ordered) {
     Optional<Claimant> node = owner.node();
     Optional<Claimant> told = node.filter(c -> c.party().isSame(now.party()));
-    boolean former =
+    boolean previous =
         listing.entries().stream().anyMatch(e -> e.origin().party().isSame(now.party()));
-    return told.filter(c -> former && !ordered && c.role() == Role.DOWN)
+    return told.filter(c -> previous && !ordered && c.role() == Role.DOWN)
         .orElseGet(() ->
             new Claimant(
                 now.party().on(told.map(c -> c.party().machines()).orElse(Map.of())),

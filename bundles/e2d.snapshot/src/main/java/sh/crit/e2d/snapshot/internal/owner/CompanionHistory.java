@@ -28,7 +28,7 @@ import sh.crit.e2d.snapshot.internal.rules.HistoryRule.Evidence;
 /**
  * Tells whether a companion's etcd continues the history that restores use. Its ID does not,
  * because etcd derives that from the addresses of the initial members. A cluster that has gone back
- * soon reaches its former revision again, so the answer is kept in a file. One thread at a time.
+ * soon reaches its previous revision again, so the answer is kept in a file. One thread at a time.
  */
 public final class CompanionHistory implements HistoryWitness {
 
@@ -150,7 +150,7 @@ public final class CompanionHistory implements HistoryWitness {
       Catalog catalog, Listing listing, Claimant me, StoreOwner.Marker marker) throws E2dException {
     boolean exported =
         new ExportMarks(probe.sources().chunks(), catalog).isOriginOf(listing, member.origin());
-    // Without a backup, nothing shows that the cluster continues a former owner with its ID.
+    // Without a backup, nothing shows that the cluster continues a previous owner with its ID.
     Party party =
         listing.lastOwnedBy(HexId.parse(me.party().cluster())).isEmpty()
             ? me.party().leaving(listing.timeline())

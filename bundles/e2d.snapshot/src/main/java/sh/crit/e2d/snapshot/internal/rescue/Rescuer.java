@@ -109,7 +109,7 @@ public record Rescuer(
 
   /**
    * Leaves out the heartbeats for standbys, which have most of the versions. The record of a
-   * failover stays, because it keeps a former primary from taking writes.
+   * failover stays, because it keeps a previous primary from taking writes.
    */
   private static PastStore past(Store source, OldVersions versions, Instant time)
       throws E2dException {

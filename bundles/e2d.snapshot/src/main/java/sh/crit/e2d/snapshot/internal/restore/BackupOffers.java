@@ -187,7 +187,7 @@ public final class BackupOffers implements Backups {
   }
 
   @Override
-  public boolean hasFormerUsers(String id) throws E2dException {
+  public boolean hasPreviousUsers(String id) throws E2dException {
     try (Catalog catalog = known.open()) {
       Listing listing = catalog.listing();
       Entry base = catalog.find(listing, PointId.parse(id).id());

@@ -165,8 +165,8 @@ final class CopyOffers implements Backups {
   }
 
   @Override
-  public boolean hasFormerUsers(String id) throws E2dException {
-    return of(id).hasFormerUsers(id);
+  public boolean hasPreviousUsers(String id) throws E2dException {
+    return of(id).hasPreviousUsers(id);
   }
 
   @Override

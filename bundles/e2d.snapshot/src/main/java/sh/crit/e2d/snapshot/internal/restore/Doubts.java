@@ -52,7 +52,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
     return Optional.of(
             Stream.concat(
                     suspect.map(first -> SuspectChanges.upTo(first, state.revision())).stream(),
-                    users.map(this::formerUsers).stream())
+                    users.map(this::previousUsers).stream())
                 .collect(Collectors.joining("; it also ")))
         .filter(words -> !words.isEmpty());
   }
@@ -64,7 +64,7 @@ public record Doubts(Point state, Optional<UserChanges.Found> users, Optional<En
         && users.filter(change -> change.version() > 0 && change.version() % 2 == 0).isPresent();
   }
 
-  private String formerUsers(UserChanges.Found change) {
+  private String previousUsers(UserChanges.Found change) {
     String when = change.until() < state.revision() ? "revision " + change.until() : "it";
     return (opensKeys()
             ? "has authentication disabled and outdated users and roles, so anybody can read its keys"

@@ -146,7 +146,7 @@ public final class BackupsInUse {
     }
   }
 
-  /** A renewal leaves the former marks, so that no listing falls between two of them. */
+  /** A renewal leaves the previous marks, so that no listing falls between two of them. */
   public final class Hold implements AutoCloseable {
     private final Catalog catalog;
     private final List<HoldMark> marks = new ArrayList<>();
@@ -159,11 +159,11 @@ public final class BackupsInUse {
     /** Keeps only these backups from now on. */
     public synchronized void keepOnly(Set<String> needed) {
       if (holds.contains(this) && !needed.equals(ids)) {
-        List<HoldMark> former = List.copyOf(marks);
+        List<HoldMark> previous = List.copyOf(marks);
         ids = needed;
         marks.clear();
         marks.addAll(mark(catalog, needed));
-        unmark(catalog, former);
+        unmark(catalog, previous);
       }
     }
 

@@ -85,7 +85,7 @@ public final class BackupRunner {
     Optional<String> lost = known.used().detectLoss(before);
     BackupMaker.Made result = makeWithSpace(catalog, before, cause, progress);
     if (before.best().filter(last -> !last.sameTimeline(result.entry())).isPresent()) {
-      // The cluster was restored again, so the former advice is outdated.
+      // The cluster was restored again, so the previous advice is outdated.
       status.over(BackupMaker.OLDER_DATA);
     }
     for (String incident : List.of(lost.orElse(""), result.incident())) {

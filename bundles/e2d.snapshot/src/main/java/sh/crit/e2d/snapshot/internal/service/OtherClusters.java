@@ -102,7 +102,7 @@ public record OtherClusters(OwnMember member, NodeFiles files, Points points, In
   /** Until its first backup, a restored cluster has only those of its predecessor. */
   private boolean hasReplaced(Entry backup) throws E2dException {
     return RestoreMarker.of(files, member)
-        .filter(marker -> marker.former() == cluster(backup) || marker.base().equals(backup.id()))
+        .filter(marker -> marker.previous() == cluster(backup) || marker.base().equals(backup.id()))
         .isPresent();
   }
 

@@ -125,7 +125,7 @@ class CopiedChainTest {
     assertEquals(List.of(), copy("").stream().filter(line -> line.contains("written")).toList());
   }
 
-  /** The newest has no changes after it yet, and those after the former go further. */
+  /** The newest has no changes after it yet, and those after the previous go further. */
   @Test
   void theNewestStateIsCopiedWhicheverBackupItFollows() throws Exception {
     prepare(forms().get(0));

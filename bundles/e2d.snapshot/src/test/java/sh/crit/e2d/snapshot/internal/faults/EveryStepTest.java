@@ -72,7 +72,7 @@ class EveryStepTest {
   void aBackup(BackupFormat form) throws Exception {
     World world = world(form, 0);
     Set<String> formers = ids(world);
-    long former = world.etcd.revision;
+    long previous = world.etcd.revision;
     Soundness sound = new Soundness(world, World.URL);
     Sweep sweep =
         new Sweep(
@@ -80,13 +80,13 @@ class EveryStepTest {
             world::backup,
             (fault, error, where) -> {
               sound.assertKept(formers, where);
-              sound.assertOffered(former, where);
+              sound.assertOffered(previous, where);
               sound.assertGoesOn(where);
             });
     assertTrue(sweep.run() > 20);
   }
 
-  /** As above, with changes that were stored after the former backup. */
+  /** As above, with changes that were stored after the previous backup. */
   @Test
   void aBackupAfterChanges() throws Exception {
     World world = world(SEALED, 2);
@@ -137,7 +137,7 @@ class EveryStepTest {
   @MethodSource("twoForms")
   void aBackupThatReplacesADamagedOne(BackupFormat form) throws Exception {
     World world = world(form, 2);
-    Set<String> former = Set.of(world.list().get(0).id());
+    Set<String> previous = Set.of(world.list().get(0).id());
     long reached = world.etcd.revision;
     byte[] damaged = world.damageNewest();
     world.kept();
@@ -149,7 +149,7 @@ class EveryStepTest {
               // The copy that is kept may be a bad one of what is bad.
               assertTrue(fault == Fault.FLIPPED || world.holds(damaged), where);
               world.backup();
-              sound.assertKept(former, 3, where);
+              sound.assertKept(previous, 3, where);
               sound.assertOffered(reached, where);
               sound.assertGoesOn(where);
               assertTrue(fault == Fault.FLIPPED || world.holds(damaged), where);

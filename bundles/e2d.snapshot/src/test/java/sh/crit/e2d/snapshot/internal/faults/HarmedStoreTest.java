@@ -224,11 +224,11 @@ class HarmedStoreTest {
       Sweep.assertClear(e, where);
     }
     assertTrue(!harmed.contains(NEWEST) || newest.length == 0 || world.holds(newest), where);
-    for (Map.Entry<String, MemoryStore.Kept> former : whole.entrySet()) {
-      String name = former.getKey();
+    for (Map.Entry<String, MemoryStore.Kept> previous : whole.entrySet()) {
+      String name = previous.getKey();
       if (name.startsWith(World.FOLDER) && name.contains(".db") && !harmed.contains(name)) {
         assertEquals(
-            former.getValue().bytes(),
+            previous.getValue().bytes(),
             Optional.ofNullable(world.store.objects.get(name))
                 .map(MemoryStore.Kept::bytes)
                 .orElse(null),

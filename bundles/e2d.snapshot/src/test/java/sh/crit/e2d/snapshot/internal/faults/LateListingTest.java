@@ -94,7 +94,7 @@ class LateListingTest {
   }
 
   @Test
-  void theChangesThatWentOnAfterTheFormerBackupAreFound() throws Exception {
+  void theChangesThatWentOnAfterThePreviousBackupAreFound() throws Exception {
     Recorder unaware = world.recorder();
     unaware.turn(true);
     world.timing.pass(Duration.ofSeconds(5));

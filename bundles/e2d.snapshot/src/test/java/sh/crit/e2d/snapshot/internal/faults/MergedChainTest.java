@@ -420,16 +420,16 @@ class MergedChainTest {
   @Test
   void aRecorderThatHasStoodStillDoesNotForkTheChain() throws Exception {
     prepare(17);
-    Recorder former = world.recorder();
+    Recorder previous = world.recorder();
     world.change();
-    former.turn(true);
+    previous.turn(true);
     record(16);
     merge();
     for (int i = 0; i < 20; i++) {
       world.change();
-      former.turn(true);
+      previous.turn(true);
     }
-    former.end();
+    previous.end();
     assertWhole("after its return");
     assertFalse(world.backupWanted);
   }

@@ -36,7 +36,7 @@ class RolledBackChainTest {
     world.etcd.term++;
   }
 
-  /** The next backup is what a restore begins with, and has nothing of the former history. */
+  /** The next backup is what a restore begins with, and has nothing of the previous history. */
   private BackupView goesOn() throws Exception {
     world.timing.pass(Duration.ofMinutes(1));
     BackupView made = world.node().service().make(false, line -> {});
@@ -68,7 +68,7 @@ class RolledBackChainTest {
   void changesAfterAContradictedBackupAreLeftOut() throws Exception {
     world.timing.pass(Duration.ofMinutes(1));
     String bad = world.backup().id();
-    // The former chain gets one more chunk before the recording moves on.
+    // The previous chain gets one more chunk before the recording moves on.
     world.record(1);
     reach = world.etcd.revision;
     world.record(2);
@@ -140,10 +140,10 @@ class RolledBackChainTest {
   }
 
   @Test
-  void theChainOfTheFormerBackupCountsForTheNewest() throws Exception {
+  void theChainOfThePreviousBackupCountsForTheNewest() throws Exception {
     Soundness sound = new Soundness(world, World.URL);
     sound.assertGoesOn("after its chain");
-    // The chain of the former backup goes on until the recorder has found the new one.
+    // The chain of the previous backup goes on until the recorder has found the new one.
     Recorder recorder = world.recorder();
     recorder.turn(true);
     BackupView second = world.backup();

@@ -71,12 +71,12 @@ class RealRollBackTest {
     }
   }
 
-  /** Restores stay with the former history until the operator chooses the replaced data. */
+  /** Restores stay with the previous history until the operator chooses the replaced data. */
   private void isKeptApartUntilOrdered() throws Exception {
-    String former = bench.node().offers().newest().orElseThrow().id();
+    String previous = bench.node().offers().newest().orElseThrow().id();
     String apart = bench.node().service().make(false, line -> {}).id();
     assertEquals(bench.etcd.state(), bench.fetched(apart));
-    assertEquals(former, bench.node().offers().newest().orElseThrow().id());
+    assertEquals(previous, bench.node().offers().newest().orElseThrow().id());
 
     String chosen = bench.node().service().make(true, line -> {}).id();
     assertEquals(chosen, bench.node().offers().newest().orElseThrow().id());

@@ -216,13 +216,13 @@ class RemainsTest {
 
   @Test
   void aRestoredClusterTakesTheStoreOverAndNoOtherDoes() throws Exception {
-    RealEtcd former = backedUp();
+    RealEtcd previous = backedUp();
     RealEtcd restored = bench.restore();
     restored.put("/_e2d/snapshot", ("{\"backup\":\"" + bench.offer().id() + "\"}").getBytes(UTF_8));
     assertComesBack(restored, restored::stop, 2);
-    former.putMany("late", 9);
-    former.stop();
-    assertRefused(former, "has replaced this one");
+    previous.putMany("late", 9);
+    previous.stop();
+    assertRefused(previous, "has replaced this one");
     RealEtcd stranger = bench.member("stranger").foundAlone().awaitSettled();
     stranger.putMany("other", 9);
     stranger.stop();
@@ -310,16 +310,16 @@ class RemainsTest {
 
   @Test
   void anInitialMemberThatWaitsForTheOthersStoresNothing() throws Exception {
-    RealEtcd former = backedUp();
-    former.stop();
+    RealEtcd previous = backedUp();
+    previous.stop();
     RealEtcd initialMember = bench.member("founder");
     List<Ballot.InitialMember> initialMembers =
         Stream.of(initialMember, bench.member("late"))
             .map(etcd -> new Ballot.InitialMember(etcd.name, etcd.peerUrl))
             .toList();
-    Path database = new NodeFiles(former.dataDir).database();
+    Path database = new NodeFiles(previous.dataDir).database();
     bench
-        .restorer(former)
+        .restorer(previous)
         .restore(
             new EtcdRestore.Order(
                 database,

@@ -175,7 +175,7 @@ class LeaseFatesTest {
   }
 
   @Test
-  void goingBackOnPurposeGivesNoLockToAFormerHolder() {
+  void goingBackOnPurposeGivesNoLockToAPreviousHolder() {
     keepAlive(7, 60, 20);
     pass(300);
     revision++;

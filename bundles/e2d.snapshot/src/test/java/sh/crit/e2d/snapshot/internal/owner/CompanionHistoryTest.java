@@ -140,7 +140,7 @@ class CompanionHistoryTest {
   }
 
   @Test
-  void anEmptiedClusterWithTheIdOfAFormerOwnerDoesNotReturn() throws Exception {
+  void anEmptiedClusterWithTheIdOfAPreviousOwnerDoesNotReturn() throws Exception {
     Bench restored = restoredFromExport(0xc2);
     String last = restored.backup(restored.node(), EXPORTED + 5).id();
     production.backup(production.node(), 1);

@@ -118,14 +118,14 @@ class StoreOwnerTest {
   @Test
   void aRecordWithoutFingerprintsIsRead() throws Exception {
     String text = Files.readString(record);
-    String former = text.replace("\"fingerprints\":{\"n1\":\"machine\"},", "");
-    assertTrue(former.length() < text.length(), text);
-    Files.writeString(record, former);
+    String previous = text.replace("\"fingerprints\":{\"n1\":\"machine\"},", "");
+    assertTrue(previous.length() < text.length(), text);
+    Files.writeString(record, previous);
     assertEquals(Verdict.OWNER, first.turn(first.node(), EMPTY));
   }
 
   @Test
-  void theFormerHistoryCountsUntilTheNewOwnerHasABackup() throws Exception {
+  void thePreviousHistoryCountsUntilTheNewOwnerHasABackup() throws Exception {
     Bench next = successor();
     assertEquals(first.backup(owner, 101).id(), newest());
     String restored = next.backup(next.node(), 5000).id();

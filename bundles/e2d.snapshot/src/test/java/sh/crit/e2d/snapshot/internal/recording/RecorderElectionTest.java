@@ -163,7 +163,7 @@ class RecorderElectionTest {
   }
 
   @Test
-  void aRecorderThatReturnsToItsFormerClaimDoesNotWaitForItself() {
+  void aRecorderThatReturnsToItsPreviousClaimDoesNotWaitForItself() {
     all.forEach(each -> each.bench().etcd.clusterId++);
     timing.pass(LONG);
     all.forEach(each -> each.bench().etcd.clusterId--);

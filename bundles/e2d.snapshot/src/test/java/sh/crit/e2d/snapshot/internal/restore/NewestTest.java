@@ -50,16 +50,16 @@ class NewestTest {
   @Test
   void aBackupIsAsOldAsTheFirstChangeItLacks() throws Exception {
     Bench bench = new Bench(dir);
-    BackupNode former = bench.node();
-    bench.backup(former, 7);
+    BackupNode previous = bench.node();
+    bench.backup(previous, 7);
     Instant asked = bench.timing.instant();
 
-    former.service().make(false, line -> bench.timing.pass(Duration.ofHours(1)));
-    assertEquals(asked.toString(), former.service().state().currentTime());
+    previous.service().make(false, line -> bench.timing.pass(Duration.ofHours(1)));
+    assertEquals(asked.toString(), previous.service().state().currentTime());
 
     BackupView next = bench.backup(bench.node(), 8);
-    former.service().list();
-    assertEquals(next.time(), former.service().state().currentTime());
+    previous.service().list();
+    assertEquals(next.time(), previous.service().state().currentTime());
   }
 
   @Test
@@ -311,7 +311,7 @@ class NewestTest {
     assertEquals(bench.backup(bench.node(), 103).id(), newest(bench));
   }
 
-  /** According to its clock, the former cluster made its last backup after the restore. */
+  /** According to its clock, the previous cluster made its last backup after the restore. */
   @Test
   void aClockThatWasAheadPreventsNoFailover() throws Exception {
     Bench bench = new Bench(dir);

@@ -61,7 +61,7 @@ class RecoveredClusterTest {
 
   /** The recovery has lost a change of the users, so their version has fallen. */
   @Test
-  void usersFromBeforeTheJumpAreFormerOnes() throws Exception {
+  void usersFromBeforeTheJumpArePreviousOnes() throws Exception {
     try (Catalog catalog = new Catalog(bench.stores.open(bench.url()), new CatalogCache())) {
       Entry base = catalog.listing().entry(before.id()).orElseThrow();
       Entry later = catalog.listing().entry(after.id()).orElseThrow();
@@ -90,10 +90,10 @@ class RecoveredClusterTest {
 
   @Test
   void aStandbyCanTellTheJump() throws Exception {
-    long former = bench.node().replication().term(bench.url(), before.id());
+    long previous = bench.node().replication().term(bench.url(), before.id());
     long later = bench.node().replication().term(bench.url(), after.id());
 
-    assertTrue(former > 0);
-    assertEquals(former + RestoreTime.TERM_BUMP, later);
+    assertTrue(previous > 0);
+    assertEquals(previous + RestoreTime.TERM_BUMP, later);
   }
 }

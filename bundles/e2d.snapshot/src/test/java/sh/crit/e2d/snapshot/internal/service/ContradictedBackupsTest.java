@@ -147,7 +147,7 @@ class ContradictedBackupsTest {
   }
 
   @Test
-  void theUnconfirmedBackupOfAFormerMemberShowsNoReturnToOlderData() throws Exception {
+  void theUnconfirmedBackupOfAPreviousMemberShowsNoReturnToOlderData() throws Exception {
     uncompared(7);
     assertFalse(backUpOtherData(2).contains("older data"));
   }

@@ -127,14 +127,14 @@ class FaultTest {
   private static void newestIsOneOfThem(
       Map<String, String> after, Map<String, String> before, String where) {
     String newest = after.get(Bench.NEWEST);
-    boolean former = before.get(Bench.NEWEST).equals(newest);
+    boolean previous = before.get(Bench.NEWEST).equals(newest);
     boolean fresh =
         after.entrySet().stream()
             .anyMatch(f ->
                 f.getKey().contains("-9-")
                     && f.getKey().endsWith(".db.enc")
                     && f.getValue().equals(newest));
-    assertTrue(former || fresh, where);
+    assertTrue(previous || fresh, where);
   }
 
   private static String outcome(

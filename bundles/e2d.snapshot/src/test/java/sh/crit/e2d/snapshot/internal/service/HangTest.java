@@ -37,7 +37,7 @@ class HangTest {
     while (hung) {
       calls++;
       Bench bench = new Bench(dir.resolve("hang-" + calls));
-      BackupView former = bench.backup(bench.node(), 7);
+      BackupView previous = bench.backup(bench.node(), 7);
       Map<String, String> before = bench.files();
       bench.faults.hangsAt = bench.faults.calls.size() + calls;
       hung = makeAndInterrupt(bench);
@@ -50,7 +50,7 @@ class HangTest {
           }
         }
         Optional<BackupView> newest = bench.node().service().list().stream().findFirst();
-        assertTrue(newest.orElseThrow().revision() >= former.revision(), where);
+        assertTrue(newest.orElseThrow().revision() >= previous.revision(), where);
         assertFalse(newest.get().verified().isEmpty(), where);
         assertEquals(newest.get().id(), bench.node().offers().newest().orElseThrow().id(), where);
         long orphans =

@@ -22,11 +22,11 @@ class RefusedVerbsTest {
   @Test
   void impossibleRequestsAreRefusedAtOnce() throws Exception {
     Bench bench = new Bench(dir);
-    BackupView former = bench.backup(bench.node(), 7);
+    BackupView previous = bench.backup(bench.node(), 7);
     Instant between = bench.timing.instant();
     bench.timing.pass(Duration.ofMinutes(1));
     bench.etcd.clusterId = 0xc2;
-    bench.etcd.keys.put("/_e2d/snapshot", "{\"backup\":\"" + former.id() + "\"}");
+    bench.etcd.keys.put("/_e2d/snapshot", "{\"backup\":\"" + previous.id() + "\"}");
     BackupView made = bench.backup(bench.node(), 1_000_000_007);
     BackupNode node = bench.node();
 
@@ -41,8 +41,8 @@ class RefusedVerbsTest {
     E2dException other = assertThrows(E2dException.class, () -> node.service().find("", between));
     assertEquals(ErrorCode.NOT_FOUND, other.code());
     assertTrue(other.getMessage().contains("of cluster c2"), other.getMessage());
-    assertTrue(other.getMessage().contains(former.id()), other.getMessage());
-    assertEquals(former.id(), node.service().find(former.id(), between).id());
+    assertTrue(other.getMessage().contains(previous.id()), other.getMessage());
+    assertEquals(previous.id(), node.service().find(previous.id(), between).id());
   }
 
   @Test

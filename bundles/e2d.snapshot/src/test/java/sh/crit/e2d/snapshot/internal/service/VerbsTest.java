@@ -61,7 +61,7 @@ class VerbsTest {
       bench.backup(node, 10 + i);
     }
     BackupView newest = node.service().list().get(0);
-    String former = node.service().list().get(1).time();
+    String previous = node.service().list().get(1).time();
     flip(bench.history(newest.id(), ".db"));
 
     E2dException thrown =
@@ -70,7 +70,7 @@ class VerbsTest {
 
     assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.code());
     assertEquals("", node.service().list().get(0).verified());
-    assertEquals(former, node.service().state().provenTime());
+    assertEquals(previous, node.service().state().provenTime());
     assertEquals(List.of(), node.service().prune(false));
     assertEquals(10, node.service().list().size());
     assertFalse(bench.backup(node, 20).id().equals(newest.id()), "unchanged, but not verified");

@@ -26,7 +26,7 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * <p>A standby restores itself at most once an hour, and only while it hears its primary, because
  * it must stay ready to take over. If the primary is lost but its store is safe, {@code e2d follow}
  * does the same restore. If the store is lost during a restore, the standby waits for it, and its
- * former data is still in {@code DATADIR/e2d/aside}.
+ * previous data is still in {@code DATADIR/e2d/aside}.
  */
 public final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

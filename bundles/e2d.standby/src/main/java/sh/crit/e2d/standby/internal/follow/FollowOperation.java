@@ -29,7 +29,7 @@ public record FollowOperation(StandbyParts parts) {
   private enum Position {
     PRIMARY,
     STANDBY,
-    /** A former primary, from which another cluster has taken over. */
+    /** A previous primary, from which another cluster has taken over. */
     SUPERSEDED
   }
 

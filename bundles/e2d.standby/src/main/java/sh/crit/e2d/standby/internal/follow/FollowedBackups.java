@@ -240,8 +240,8 @@ public final class FollowedBackups implements Backups {
   }
 
   @Override
-  public boolean hasFormerUsers(String id) throws E2dException {
-    return of(id).hasFormerUsers(plain(id));
+  public boolean hasPreviousUsers(String id) throws E2dException {
+    return of(id).hasPreviousUsers(plain(id));
   }
 
   @Override

@@ -92,7 +92,7 @@ public final class StandbyLag {
     prove();
   }
 
-  /** Notes that the cluster was just restored: the position of the former one is not its own. */
+  /** Notes that the cluster was just restored: the position of the previous one is not its own. */
   public synchronized void starting() {
     role = Optional.empty();
   }

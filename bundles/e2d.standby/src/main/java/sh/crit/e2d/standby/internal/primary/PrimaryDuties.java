@@ -45,7 +45,7 @@ public final class PrimaryDuties {
 
   private final StandbyParts parts;
   private final StandbyNode node;
-  private final FormerPrimary former;
+  private final PreviousPrimary previous;
   private long beatNanos;
   private long lookedNanos;
   private final AtomicBoolean restored = new AtomicBoolean();
@@ -59,7 +59,7 @@ public final class PrimaryDuties {
   public PrimaryDuties(StandbyParts parts) {
     this.parts = parts;
     this.node = parts.node();
-    this.former = new FormerPrimary(parts);
+    this.previous = new PreviousPrimary(parts);
     this.beatNanos = parts.node().longAgo();
     this.lookedNanos = beatNanos;
     this.restoredNanos = beatNanos;
@@ -99,7 +99,7 @@ public final class PrimaryDuties {
       return Duration.ZERO;
     }
     if (role.isPresent() && state.leads()) {
-      former.tell(state, role.get(), woken);
+      previous.tell(state, role.get(), woken);
     }
     if (read.isPresent() && state.leads()) {
       write(state, read.get());
@@ -142,8 +142,8 @@ public final class PrimaryDuties {
   }
 
   /**
-   * If an operation to take over again was interrupted, only the record tells the former successor
-   * to stop. So it is written again when the store has lost it.
+   * If an operation to take over again was interrupted, only the record tells the previous
+   * successor to stop. So it is written again when the store has lost it.
    */
   private StandbyStore.Read readOrRenew(Succession before) throws E2dException {
     StandbyStore.Read read = parts.store().read(node.ownStore());
@@ -196,7 +196,7 @@ public final class PrimaryDuties {
             : !record.stops(supersedes());
     if (outdated && !fenced) {
       Succession next = record.asPrimary(role.isPresent() ? cluster : "", Set.of(supersedes()));
-      // The former primary may follow this cluster, or be ordered to take over again.
+      // The previous primary may follow this cluster, or be ordered to take over again.
       next = role.isPresent() ? next.followedAt(node.now()) : next;
       parts.memory().see(parts.store().replace(read, next));
       node.wake();
@@ -260,7 +260,7 @@ public final class PrimaryDuties {
       return Optional.of(primary(follower, 0, "primary, with " + standby, problem));
     }
     String summary =
-        FormerPrimary.summary(own.get()) + (follower.isEmpty() ? "" : "; it has " + standby);
+        PreviousPrimary.summary(own.get()) + (follower.isEmpty() ? "" : "; it has " + standby);
     return Optional.of(
         primary(own.get().source(), own.get().takeover().revision(), summary, problem));
   }
@@ -269,7 +269,7 @@ public final class PrimaryDuties {
     boolean recorded =
         parts.store().service().get().filter(s -> s.deltaInterval().isZero()).isEmpty();
     return recorded || role.isPresent()
-        ? former.problem()
+        ? previous.problem()
         : "a standby gets no changes from this cluster: set snapshot.deltaInterval";
   }
 

@@ -71,7 +71,7 @@ public record ClusterRole(
    * @param revision the last one of the source that this cluster has; 0 if it is not known
    * @param ownRevision this cluster's revision after which the source lacks its changes; 0 until
    *     clients are let in
-   * @param confirmed whether the former primary has said that it takes no writes
+   * @param confirmed whether the previous primary has said that it takes no writes
    */
   public record Failover(
       long id, long leaseSeconds, long millis, long revision, long ownRevision, boolean confirmed) {

@@ -66,7 +66,7 @@ public record RestoreGuard(StandbyParts parts) {
       if (e.code() == ErrorCode.CANCELLED) {
         throw e;
       }
-      // The former primary's store may be gone when the standby follows another one.
+      // The previous primary's store may be gone when the standby follows another one.
       return false;
     }
   }

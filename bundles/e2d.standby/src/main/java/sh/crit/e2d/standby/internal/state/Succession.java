@@ -12,8 +12,8 @@ import sh.crit.e2d.internal.cluster.HexId;
 /**
  * The record in a cluster's store that says whether it may take writes.
  *
- * <p>If a failover is forced on two standbys, the one that reaches the former primary's store later
- * is fenced.
+ * <p>If a failover is forced on two standbys, the one that reaches the previous primary's store
+ * later is fenced.
  *
  * @param serial grows with each write
  * @param id of the failover, and of the fence that it causes; 0 for none
@@ -95,7 +95,7 @@ public record Succession(
     return stage != Stage.PRIMARY && cluster.equals(HexId.format(clusterId));
   }
 
-  /** The next stage. A former failover with another ID is withdrawn by it. */
+  /** The next stage. A previous failover with another ID is withdrawn by it. */
   public Succession at(Stage next, long nextId, String store, String byCluster) {
     List<Long> gone = withdrawing(Set.of(id)).stream().filter(each -> each != nextId).toList();
     String standby = next == Stage.FOLLOWING ? "" : follower;

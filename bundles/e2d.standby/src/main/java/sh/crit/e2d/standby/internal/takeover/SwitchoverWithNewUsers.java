@@ -18,9 +18,9 @@ import sh.crit.e2d.standby.internal.state.StandbyParts;
  * A switchover of a standby with outdated users. It starts over only once, because it would never
  * end if the primary's users change all the time. The primary accepts writes until then.
  *
- * @param former the role for which the plan was made
+ * @param previous the role for which the plan was made
  */
-record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole former)
+record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole previous)
     implements PreparedOperation.Action {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchoverWithNewUsers.class);
   private static final Duration RESTORE = Duration.ofMinutes(30);
@@ -63,7 +63,7 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole fo
 
   private boolean tryRestore() throws E2dException {
     State state = parts.state();
-    Optional<ClusterRole> role = ClusterRole.of(state).filter(this::isFormer);
+    Optional<ClusterRole> role = ClusterRole.of(state).filter(this::isPrevious);
     if (role.isEmpty() || parts.restores().isRestoring(role.get())) {
       return true;
     }
@@ -75,15 +75,15 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole fo
     return true;
   }
 
-  private boolean isFormer(ClusterRole role) {
-    return role.cluster().equals(former.cluster());
+  private boolean isPrevious(ClusterRole role) {
+    return role.cluster().equals(previous.cluster());
   }
 
   private State awaitNewCluster() throws E2dException {
     for (long begun = parts.node().nanos(); !parts.node().isOver(begun, RESTORE); ) {
       Optional<State> state = state();
       Optional<ClusterRole> role = state.isEmpty() ? Optional.empty() : ClusterRole.of(state.get());
-      if (role.filter(now -> !isFormer(now) && now.isStandby()).isPresent()) {
+      if (role.filter(now -> !isPrevious(now) && now.isStandby()).isPresent()) {
         return state.orElseThrow();
       }
       if (role.filter(now -> !parts.restores().isRestoring(now)).isPresent()) {
@@ -107,7 +107,7 @@ record SwitchoverWithNewUsers(StandbyParts parts, StandbyLag lag, ClusterRole fo
     return new E2dException(
         ErrorCode.FAILED,
         "standby.takeover",
-        former.source(),
+        previous.source(),
         "the switchover is cancelled, and this cluster is still a standby, because " + why);
   }
 }

@@ -238,7 +238,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       Witnesses witnesses = witnesses();
       result = scanWith(witnesses).run();
       unanimous = result.agreeing().size() == witnesses.voters().size();
-      // While etcd loads a received file, it still tells the revision of the former one.
+      // While etcd loads a received file, it still tells the revision of the previous one.
       if (unanimous && result.finding().revision() >= stored) {
         database.ifPresent(origin::trust);
       }

@@ -63,7 +63,7 @@ class DatabaseOriginTest {
   }
 
   @Test
-  void aCopyAtTheFormerInodeIsNoticed() throws IOException {
+  void aCopyAtThePreviousInodeIsNoticed() throws IOException {
     assumeTrue(Files.getFileStore(dir).supportsFileAttributeView("user"), "no extended attributes");
     write("1-2.snap");
     Files.getFileAttributeView(files.database(), UserDefinedFileAttributeView.class)

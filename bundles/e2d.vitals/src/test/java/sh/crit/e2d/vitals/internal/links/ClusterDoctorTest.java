@@ -37,7 +37,7 @@ class ClusterDoctorTest {
   }
 
   @Test
-  void portsAreTriedInBothDirectionsAndAFormerPeerOnlyWarns() {
+  void portsAreTriedInBothDirectionsAndAPreviousPeerOnlyWarns() {
     one.seeds(List.of(ScriptedGossip.closedPort()));
     try (ClusterDoctor first = doctor("n1", one, two);
         ClusterDoctor second = doctor("n2", two, one)) {

@@ -72,7 +72,7 @@ final class AlertBodies {
   /** What Alertmanager takes at {@code /api/v2/alerts}. */
   static String toAlertmanager(Alert alert, Optional<Alert> ended, Instant now) {
     List<Map<String, Object>> alerts = new ArrayList<>();
-    ended.ifPresent(former -> alerts.add(entry(former, end(former, now).toString())));
+    ended.ifPresent(previous -> alerts.add(entry(previous, end(previous, now).toString())));
     if (alert.isFiring()) {
       alerts.add(
           entry(
@@ -91,7 +91,7 @@ final class AlertBodies {
       alerts.add(notified(alert, "firing", NO_END));
     }
     ended.ifPresent(
-        former -> alerts.add(notified(former, "resolved", end(former, now).toString())));
+        previous -> alerts.add(notified(previous, "resolved", end(previous, now).toString())));
     Map<String, String> group = Map.of("alertname", name(alert));
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("version", "4");

@@ -27,7 +27,7 @@ final class JsonLines<T> {
   private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
 
   private final Path file;
-  private final Path former;
+  private final Path previous;
   private final Class<T> type;
   private final long limit;
 
@@ -36,7 +36,7 @@ final class JsonLines<T> {
 
   JsonLines(Path file, Class<T> type, long limit) {
     this.file = file;
-    this.former = file.resolveSibling(file.getFileName() + ".1");
+    this.previous = file.resolveSibling(file.getFileName() + ".1");
     this.type = type;
     this.limit = limit;
   }
@@ -50,7 +50,7 @@ final class JsonLines<T> {
         Files.createDirectory(file.getParent(), Permissions.OWNER_DIRECTORY);
       }
       if (Files.exists(file) && Files.size(file) + line.length > limit) {
-        Files.move(file, former, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(file, previous, StandardCopyOption.REPLACE_EXISTING);
       }
       Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
       maybeTorn = false;
@@ -61,7 +61,7 @@ final class JsonLines<T> {
 
   /** Passes on all readable records, the oldest first. */
   synchronized void read(Consumer<T> reader) {
-    for (Path each : List.of(former, file)) {
+    for (Path each : List.of(previous, file)) {
       try (BufferedReader lines =
           new BufferedReader(new InputStreamReader(Files.newInputStream(each), UTF_8))) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {

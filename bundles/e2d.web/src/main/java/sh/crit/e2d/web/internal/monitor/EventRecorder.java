@@ -59,7 +59,7 @@ final class EventRecorder {
     return recordActions(appliance, node);
   }
 
-  /** A restored cluster counts its terms anew, and its members have the former names. */
+  /** A restored cluster counts its terms anew, and its members have the previous names. */
   private void recordLeader(ClusterState cluster, long now) {
     NodeStatusView status = cluster.status();
     String leader = cluster.leader().orElseThrow().name();

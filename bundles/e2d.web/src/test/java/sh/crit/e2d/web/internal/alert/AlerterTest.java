@@ -41,7 +41,7 @@ class AlerterTest {
     @Override
     public String deliver(Alert alert, Optional<Alert> ended) {
       if (problem.isEmpty()) {
-        taken.add(alert.cause() + ended.map(former -> " ends " + former.cause()).orElse(""));
+        taken.add(alert.cause() + ended.map(previous -> " ends " + previous.cause()).orElse(""));
       }
       return problem;
     }
@@ -127,7 +127,7 @@ class AlerterTest {
   }
 
   @Test
-  void aFormerSenderFinishesWhatAReceiverDidNotTake() {
+  void aPreviousSenderFinishesWhatAReceiverDidNotTake() {
     webhook.problem = "down";
     pass(70, "lost", true);
     webhook.problem = "";

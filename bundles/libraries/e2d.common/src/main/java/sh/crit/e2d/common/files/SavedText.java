@@ -33,10 +33,10 @@ public final class SavedText {
         : bytes;
   }
 
-  /** The bytes of a text in the encoding of a former content, and with its byte order mark. */
-  public static byte[] encodeLike(byte[] former, String text) {
-    Charset charset = charset(former);
-    boolean marked = new String(former, charset).startsWith(BYTE_ORDER_MARK);
+  /** The bytes of a text in the encoding of a previous content, and with its byte order mark. */
+  public static byte[] encodeLike(byte[] previous, String text) {
+    Charset charset = charset(previous);
+    boolean marked = new String(previous, charset).startsWith(BYTE_ORDER_MARK);
     return (marked ? BYTE_ORDER_MARK + text : text).getBytes(charset);
   }
 

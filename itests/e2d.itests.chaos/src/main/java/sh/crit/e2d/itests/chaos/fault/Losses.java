@@ -105,7 +105,7 @@ final class Losses {
   static void orderedRestore(Scene scene) {
     ChaosNode node = scene.victim();
     long safe = expectLoss(scene);
-    long former = node.endpoint().status(PATIENCE).getHeader().getClusterId();
+    long previous = node.endpoint().status(PATIENCE).getHeader().getClusterId();
     Ordered.insist(node, "backup");
     scene.stage().clients().awaitWrite();
     long revision = history(scene).lastWritten();
@@ -116,7 +116,7 @@ final class Losses {
         "restored to revision " + revision,
         () -> {
           Ordered.insist(node, "restore", "--at", Long.toString(revision));
-          Waits.until("another cluster", () -> !Set.of(0L, former).contains(clusterId(node)));
+          Waits.until("another cluster", () -> !Set.of(0L, previous).contains(clusterId(node)));
         });
     resume(scene, safe);
     Ordered.insist(scene.members().get(0), "snapshot");

@@ -24,19 +24,19 @@ final class MoveCases {
   private static final String ETCDCTL =
       "/usr/lib/e2d/etcd/etcdctl --dial-timeout=20s --command-timeout=20s ";
 
-  /** The clients keep their first token, so every member must accept those of the former ones. */
+  /** The clients keep their first token, so every member must accept those of the previous ones. */
   private static final String LONG_TOKENS =
       "config.etcd.flags.auth-token=jwt\\,priv-key=/opt/bitnami/etcd/certs/token/jwt-token.pem\\,sign-method=RS256\\,ttl=2h";
 
   private final PlayedCluster cluster;
   private final HelmRelease release;
-  private final String formerChart;
+  private final String previousChart;
   private final String values;
 
   MoveCases(PlayedCluster cluster, String name) throws URISyntaxException {
     this.cluster = cluster;
     release = new HelmRelease(cluster, name);
-    formerChart = Path.of(MoveCases.class.getResource("/former-chart").toURI()).toString();
+    previousChart = Path.of(MoveCases.class.getResource("/former-chart").toURI()).toString();
     values =
         String.join(
             ",",
@@ -47,7 +47,7 @@ final class MoveCases {
 
   /** Moves three members in, back and in again, and then gives them TLS among themselves. */
   void inPlace() {
-    installFormer("replicaCount=3,auth.token.ttl=2h");
+    installPrevious("replicaCount=3,auth.token.ttl=2h");
     ServiceClients clients = startClients();
     clients.awaitWrites();
     cluster.journal.await("the members", () -> !clients.members().isEmpty());
@@ -78,13 +78,13 @@ final class MoveCases {
     move(values + "," + LONG_TOKENS);
     for (String name : List.of(release.name + "-2", release.name + "-1")) {
       Waits.pass(cluster.seconds(60));
-      PlayedPod former = cluster.kubelet.pod(name);
+      PlayedPod previous = cluster.kubelet.pod(name);
       cluster.api.send("DELETE", CORE + "/pods/" + name, "");
       cluster.journal.await(
           "e2d in " + name,
           () ->
               release.pods().stream()
-                  .anyMatch(pod -> pod.name.equals(name) && !pod.equals(former) && pod.ready()));
+                  .anyMatch(pod -> pod.name.equals(name) && !pod.equals(previous) && pod.ready()));
     }
   }
 
@@ -103,7 +103,7 @@ final class MoveCases {
    * refused.
    */
   void single() {
-    installFormer("removeMemberOnContainerTermination=true,image.tag=3.4.4,program=3.6/etcd");
+    installPrevious("removeMemberOnContainerTermination=true,image.tag=3.4.4,program=3.6/etcd");
     assertRefused("size=1", "bitnami.enabled=true");
     assertRefused("fullnameOverride=other", "an empty cluster other would replace");
     assertRefused(
@@ -119,7 +119,7 @@ final class MoveCases {
         "election-timeout must");
     release.helm(
         "upgrade",
-        formerChart,
+        previousChart,
         "--reuse-values",
         "--set",
         "removeMemberOnContainerTermination=false,image.tag=3.6.4");
@@ -136,9 +136,9 @@ final class MoveCases {
     assertRefused("size=3", "its volumes come from Bitnami's chart");
   }
 
-  /** Moves to a new release with the former service's name, and back to the former volumes. */
+  /** Moves to a new release with the previous service's name, and back to the previous volumes. */
   void bySnapshot() throws IOException {
-    installFormer("replicaCount=1");
+    installPrevious("replicaCount=1");
     etcdctl(release.pods().get(0), "--user=root:secret snapshot save /bitnami/etcd/final.db");
     cluster.api.send(
         "POST",
@@ -165,10 +165,10 @@ final class MoveCases {
     release.uninstall();
   }
 
-  private void installFormer(String more) {
+  private void installPrevious(String more) {
     String delay = "readinessProbe.initialDelaySeconds=" + cluster.seconds(60).toSeconds();
     release.helm(
-        "install", formerChart, "--set", "auth.rbac.rootPassword=secret," + delay + "," + more);
+        "install", previousChart, "--set", "auth.rbac.rootPassword=secret," + delay + "," + more);
     release.awaitSettled();
     List.of(
             "put /before kept",

@@ -19,7 +19,7 @@ import sh.crit.e2d.itests.harness.Commands;
 
 /**
  * Runs every pod that appears, and decides nothing about them. A pod returns with another address,
- * often the former one of another pod.
+ * often the previous one of another pod.
  */
 final class PlayedKubelet {
   static final String NODE = "played";

@@ -51,7 +51,7 @@ final class PlayedServices {
   }
 
   private synchronized void note(Map<String, Manifest> kind, Manifest object, boolean exists) {
-    kind.compute(object.name(), (name, former) -> exists ? object : null);
+    kind.compute(object.name(), (name, previous) -> exists ? object : null);
     Map<String, List<String>> names = new HashMap<>();
     Map<InetSocketAddress, List<InetSocketAddress>> next = new HashMap<>();
     for (Manifest service : services.values()) {

@@ -143,7 +143,7 @@ public final class DataPoller {
   }
 
   /**
-   * Detects a new member that got the ID of a former one, because the member that it asked had
+   * Detects a new member that got the ID of a previous one, because the member that it asked had
    * missed the last changes. Its etcd would hang forever. Of the files of a running etcd only the
    * IDs are reliable: they are written once, before anything else.
    */

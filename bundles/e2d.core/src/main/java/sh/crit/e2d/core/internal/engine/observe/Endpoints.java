@@ -36,7 +36,7 @@ public final class Endpoints {
 
   /**
    * Adds where this node reaches its own etcd. When the machine gets another address, the cluster
-   * lists the former one until etcd restarts, and nobody answers there.
+   * lists the previous one until etcd restarts, and nobody answers there.
    */
   public static ClusterReading withOwn(
       ClusterReading read, boolean running, Optional<DataDescriptor> data, String ownUrl) {

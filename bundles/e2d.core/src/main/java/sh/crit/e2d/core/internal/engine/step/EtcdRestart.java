@@ -53,13 +53,13 @@ final class EtcdRestart {
       defragmentAndStart(name);
       return;
     }
-    if (renew.former().isEmpty()) {
+    if (renew.previous().isEmpty()) {
       start(name);
       return;
     }
     Optional<String> failure = tried(renew, name);
     if (failure.isPresent()) {
-      startPrevious(Path.of(renew.former()), failure.get(), name);
+      startPrevious(Path.of(renew.previous()), failure.get(), name);
     }
   }
 
@@ -123,17 +123,17 @@ final class EtcdRestart {
     return exit.detail().isEmpty() ? "it exited, " + exit.reason() : exit.detail();
   }
 
-  private void startPrevious(Path former, String failure, String name) throws E2dException {
+  private void startPrevious(Path previous, String failure, String name) throws E2dException {
     String tried = version();
-    LOG.warn("etcd {} does not start, so {} is started again: {}", tried, former, failure);
+    LOG.warn("etcd {} does not start, so {} is started again: {}", tried, previous, failure);
     String why = "etcd " + tried + " did not start: " + failure;
-    parts.process().binaryManager().replace(former, why + "; e2d upgrade tries it again");
+    parts.process().binaryManager().replace(previous, why + "; e2d upgrade tries it again");
     parts.process().stop(haltTimeout);
     start(name);
     throw new E2dException(
         ErrorCode.FAILED,
         "core.renew",
-        former.toString(),
+        previous.toString(),
         why + "; the previous one, " + version() + ", was started again");
   }
 

@@ -123,8 +123,8 @@ final class StartSteps {
 
   /**
    * A new etcd takes its member ID from the first member that answers. A member that missed the
-   * last changes would give it the ID of a former member at its address, whose acknowledged entries
-   * it does not have.
+   * last changes would give it the ID of a previous member at its address, whose acknowledged
+   * entries it does not have.
    */
   private void mustBeKnown(Step.Join join) throws E2dException {
     for (Member member : join.basis().members()) {

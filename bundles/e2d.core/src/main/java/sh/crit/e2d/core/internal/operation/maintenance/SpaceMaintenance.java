@@ -110,7 +110,7 @@ public final class SpaceMaintenance implements CodedWarnings {
   private void note(MemberStatus own) {
     long now = parts.scheduler().nanos();
     if (own.clusterId() != clusterId) {
-      // What was tried on the former database says nothing about a restored one.
+      // What was tried on the previous database says nothing about a restored one.
       clusterId = own.clusterId();
       attemptNanos = Optional.empty();
       alarm.reset();

@@ -257,12 +257,12 @@ public final class RollingChange {
   private Step.RestartEtcd changedBinary(boolean alone) throws E2dException {
     BinaryManager binaryManager = process.binaryManager();
     boolean same = binaryManager.difference().equals(BinaryManager.Difference.NONE);
-    String former = same ? "" : binaryManager.keep().toString();
+    String previous = same ? "" : binaryManager.keep().toString();
     boolean atOnce =
         alone
             && mayBeKilled()
             && Lineage.isSameLine(process.version(), binaryManager.nextVersion());
-    return new Step.RestartEtcd(former, control.config().clientUrl(), atOnce, false);
+    return new Step.RestartEtcd(previous, control.config().clientUrl(), atOnce, false);
   }
 
   private List<String> restart(

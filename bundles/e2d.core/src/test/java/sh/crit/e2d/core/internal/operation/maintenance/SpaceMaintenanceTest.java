@@ -324,7 +324,7 @@ class SpaceMaintenanceTest {
   }
 
   @Test
-  void aRestoredDatabaseDoesNotWaitForThePauseOfTheFormerOne() {
+  void aRestoredDatabaseDoesNotWaitForThePauseOfThePreviousOne() {
     SpaceMaintenance keeper = keeper();
     keeper.maintain();
 

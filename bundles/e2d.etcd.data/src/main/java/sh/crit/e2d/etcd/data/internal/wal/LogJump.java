@@ -48,16 +48,16 @@ public record LogJump(LogEnd end, Path snapshot) {
 
   /** Returns the members from {@code Metadata{1: members, 2: index, 3: term}}. */
   private byte[] copySnapshot(LogSnapshot target) throws IOException, MalformedMessageException {
-    MessageFields former =
+    MessageFields previous =
         new MessageFields(new MessageFields(Files.readAllBytes(snapshot)).bytes(2));
-    byte[] members = new MessageFields(former.bytes(2)).bytes(1);
+    byte[] members = new MessageFields(previous.bytes(2)).bytes(1);
     byte[] metadata =
         new MessageBuilder()
             .bytes(1, members)
             .number(2, target.index())
             .number(3, target.term())
             .build();
-    byte[] data = new MessageBuilder().bytes(1, former.bytes(1)).bytes(2, metadata).build();
+    byte[] data = new MessageBuilder().bytes(1, previous.bytes(1)).bytes(2, metadata).build();
     CRC32C crc = new CRC32C();
     crc.update(data);
     Path copy = snapshot.resolveSibling(SnapshotFile.name(target));

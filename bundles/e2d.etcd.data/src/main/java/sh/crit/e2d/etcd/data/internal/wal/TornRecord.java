@@ -56,7 +56,7 @@ public final class TornRecord {
   /**
    * Replaces everything after the last complete record by zeros, durably.
    *
-   * <p>The file is truncated and extended to its former length (to whole frames) instead of
+   * <p>The file is truncated and extended to its previous length (to whole frames) instead of
    * overwritten, because truncation is atomic. A crash while overwriting could leave remains that
    * read as damage instead of as a half-written record, or that look like a record.
    *

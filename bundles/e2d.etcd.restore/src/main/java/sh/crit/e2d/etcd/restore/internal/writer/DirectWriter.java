@@ -252,7 +252,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
   }
 
-  /** An alarm names members of the former cluster, and would make a new one refuse writes. */
+  /** An alarm names members of the previous cluster, and would make a new one refuse writes. */
   private void fill(String name, BucketWriter out, ShareDone done)
       throws IOException, CorruptDataException {
     if (name.equals(BaseDatabase.KEY)) {

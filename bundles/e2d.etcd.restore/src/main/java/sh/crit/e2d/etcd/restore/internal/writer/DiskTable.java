@@ -117,13 +117,13 @@ final class DiskTable {
   }
 
   private void grow() throws IOException {
-    try (DiskArray former = cells) {
+    try (DiskArray previous = cells) {
       rows *= 2;
       cells = new DiskArray(files, rows * width);
       for (long row = 0; row < rows / 2; row++) {
-        long first = former.get(row * width);
+        long first = previous.get(row * width);
         if (first != 0) {
-          copy(former, row, probe(first, former.get(row * width + 1)));
+          copy(previous, row, probe(first, previous.get(row * width + 1)));
         }
       }
     }

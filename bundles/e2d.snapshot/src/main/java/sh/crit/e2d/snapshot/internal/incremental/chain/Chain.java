@@ -91,7 +91,7 @@ public record Chain(Entry base, List<Chunk> chunks, Optional<E2dException> broke
             .takeWhile(end -> end.revision() <= revision)
             .reduce(
                 new Chunk.End(origin.revision(), 0, 0, 0),
-                (former, latter) -> latter.revision() > former.revision() ? latter : former);
+                (previous, latter) -> latter.revision() > previous.revision() ? latter : previous);
     return last.term() == 0
         ? new OwnMember.Position(origin.term(), origin.index(), last.revision())
         : new OwnMember.Position(last.term(), last.index(), last.revision());

@@ -115,13 +115,13 @@ public final class ChainChoice {
       return kept.get();
     }
     ends.requireReach(chain, rollback);
-    Optional<Chain> former =
+    Optional<Chain> previous =
         ends.unfinished(catalog, listing, chain).filter(c -> !c.base().id().equals(abandoned));
-    if (former.isPresent() && probe.compareHash(chain) != OwnMember.Lineage.OTHER) {
+    if (previous.isPresent() && probe.compareHash(chain) != OwnMember.Lineage.OTHER) {
       try {
-        requireSmallBacklog(former.get());
+        requireSmallBacklog(previous.get());
         ChainWatch watch =
-            new ChainWatch(sources, clock, times, listing, ends.recording(catalog, former.get()));
+            new ChainWatch(sources, clock, times, listing, ends.recording(catalog, previous.get()));
         watch.switchTo(newest);
         return watch;
       } catch (E2dException e) {

@@ -36,8 +36,8 @@ public record ChainEnds(Recorder.Sources sources) {
   }
 
   /**
-   * Returns the chain of a former backup, if a recorder has ended before it moved on from that. It
-   * either lacks changes that a standby needs, or has some that etcd need not send again.
+   * Returns the chain of a previous backup, if a recorder has ended before it moved on from that.
+   * It either lacks changes that a standby needs, or has some that etcd need not send again.
    *
    * @param newest the chain of the newest backup
    */
@@ -45,9 +45,9 @@ public record ChainEnds(Recorder.Sources sources) {
     if (newest.leads()) {
       return Optional.empty();
     }
-    Optional<Chain> former = previous(catalog, listing, newest.base());
+    Optional<Chain> previous = previous(catalog, listing, newest.base());
     long revision = sources.member().status().revision();
-    return former.filter(c -> c.reach() != newest.reach() && c.reach() <= revision);
+    return previous.filter(c -> c.reach() != newest.reach() && c.reach() <= revision);
   }
 
   /** Returns the last chain with changes before a backup in its timeline, unless that is broken. */
@@ -59,11 +59,11 @@ public record ChainEnds(Recorder.Sources sources) {
             .filter(e -> e.origin().revision() <= base.origin().revision() && !e.isContradicted())
             .limit(BACKUPS_SEARCHED)
             .toList();
-    for (Entry former : formers) {
-      if (sources.chunks().hasOtherFormThan(former)) {
+    for (Entry previous : formers) {
+      if (sources.chunks().hasOtherFormThan(previous)) {
         break;
       }
-      Chain chain = sources.chains().follow(catalog, former);
+      Chain chain = sources.chains().follow(catalog, previous);
       if (chain.leads() || chain.broken().isPresent()) {
         return Optional.of(chain).filter(c -> c.broken().isEmpty());
       }

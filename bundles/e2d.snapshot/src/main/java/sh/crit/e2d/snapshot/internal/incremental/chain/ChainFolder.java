@@ -146,12 +146,12 @@ public final class ChainFolder {
 
   /** Returns the chunk with the latest changes, even if others are missing before it. */
   public Optional<Listed> last() {
-    return outermost(all).stream().reduce((former, latter) -> latter);
+    return outermost(all).stream().reduce((previous, latter) -> latter);
   }
 
   /** Returns the last chunk before the first gap. */
   public Optional<Listed> end() {
-    return gapless(outermost(all), 1).stream().reduce((former, latter) -> latter);
+    return gapless(outermost(all), 1).stream().reduce((previous, latter) -> latter);
   }
 
   public boolean hasGap() {

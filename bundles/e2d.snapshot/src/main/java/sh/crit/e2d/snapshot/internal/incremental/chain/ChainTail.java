@@ -125,7 +125,7 @@ public final class ChainTail implements Replication.Tail {
     }
     List<Entry> bases = bases(listing, revision);
     watch(watched.stream().filter(any -> last.isPresent()).findFirst().orElse(newest), newest);
-    // Before the search, because a later chain begins only after the former one has reached it.
+    // Before the search, because a later chain begins only after the previous one has reached it.
     boolean late =
         newest.origin().revision() > revision && isLate(catalog, listing, bases, revision);
     String problem = "";

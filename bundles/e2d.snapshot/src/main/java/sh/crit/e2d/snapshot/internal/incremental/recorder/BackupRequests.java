@@ -52,8 +52,8 @@ public final class BackupRequests {
   }
 
   /**
-   * After a restore the newest backup belongs to the former cluster, and a store may lose all that
-   * it had. So a first backup is requested, because the next scheduled one may be far away.
+   * After a restore the newest backup belongs to the previous cluster, and a store may lose all
+   * that it had. So a first backup is requested, because the next scheduled one may be far away.
    */
   void wantFirst(long cluster) {
     if (!firstSeen.equals(OptionalLong.of(cluster))) {
@@ -80,7 +80,7 @@ public final class BackupRequests {
    */
   void giveUp(String base, String why) {
     // A large backup outlasts the pause, and needs no second one after it.
-    boolean again = pause.filter(former -> former.subject().equals(base)).isPresent();
+    boolean again = pause.filter(previous -> previous.subject().equals(base)).isPresent();
     pause = Optional.of(RetryPause.after(pause, base, clock.instant()));
     LOG.warn(
         "requesting a new backup, because changes cannot be recorded after the last one: {}", why);

@@ -18,15 +18,15 @@ import sh.crit.e2d.snapshot.internal.member.OwnMember;
 
 /**
  * Moves a recording to the chain of a new backup. That chain must begin with the revision at which
- * the backup began, which may be long ago. Those changes are copied from the former chain, so that
- * etcd does not have to send them again. The copy is made in short steps, between which the former
- * chain goes on. One thread at a time.
+ * the backup began, which may be long ago. Those changes are copied from the previous chain, so
+ * that etcd does not have to send them again. The copy is made in short steps, between which the
+ * previous chain goes on. One thread at a time.
  */
 public final class ChainSwitch {
   /** After this time a step ends, so that the watch is read again. */
   private static final Duration STEP = Duration.ofMillis(500);
 
-  /** The former chain grows by one chunk between two steps, so the copy gains on it. */
+  /** The previous chain grows by one chunk between two steps, so the copy gains on it. */
   private static final int MIN_CHUNKS = 2;
 
   private final ChainRecording target;
@@ -58,10 +58,10 @@ public final class ChainSwitch {
   /**
    * Copies and stores some changes.
    *
-   * @return whether the new chain has all that the former one has
+   * @return whether the new chain has all that the previous one has
    */
   boolean step(Catalog catalog, ChainRecording source) throws E2dException {
-    // A standby needs every revision, so the former chain goes on until the next one begins.
+    // A standby needs every revision, so the previous chain goes on until the next one begins.
     if (!source.isConfirmed() || source.reach() < target.reach()) {
       return false;
     }

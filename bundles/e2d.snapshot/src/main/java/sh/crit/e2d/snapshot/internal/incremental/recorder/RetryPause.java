@@ -15,10 +15,10 @@ record RetryPause(String subject, Instant until, int failures) {
   private static final Backoff PAUSES = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(10));
 
   /** Counts only the failures with the same chain. */
-  static RetryPause after(Optional<RetryPause> former, String subject, Instant now) {
+  static RetryPause after(Optional<RetryPause> previous, String subject, Instant now) {
     int failures =
         1
-            + former
+            + previous
                 .filter(pause -> pause.subject().equals(subject))
                 .map(RetryPause::failures)
                 .orElse(0);

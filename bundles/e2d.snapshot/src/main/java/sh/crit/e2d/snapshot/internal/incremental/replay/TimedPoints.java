@@ -214,10 +214,10 @@ public final class TimedPoints {
           .formatted(catalog.url(), time);
     }
     String id = other.get().id();
-    String former = HexId.format(other.get().origin().clusterId());
+    String previous = HexId.format(other.get().origin().clusterId());
     return ("no backup of cluster %s was taken before %s. Backup %s of cluster %s was taken"
             + " at %s; to go back to that cluster, add that backup to your command: --at %s %s")
-        .formatted(HexId.format(cluster.get()), time, id, former, other.get().time(), time, id);
+        .formatted(HexId.format(cluster.get()), time, id, previous, other.get().time(), time, id);
   }
 
   private Point at(Entry base, Instant time) throws E2dException {

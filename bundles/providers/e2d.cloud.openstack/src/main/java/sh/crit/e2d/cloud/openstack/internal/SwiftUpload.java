@@ -155,7 +155,7 @@ final class SwiftUpload implements ChunkedUpload.Chunks {
       store.erase(key);
       throw store.error(ErrorCode.STORAGE_UNUSABLE, key, "the server has no static large objects");
     }
-    before.flatMap(SwiftStore.Head::segments).ifPresent(former -> former.discard(store));
+    before.flatMap(SwiftStore.Head::segments).ifPresent(previous -> previous.discard(store));
     return written;
   }
 

@@ -18,8 +18,8 @@ final class Properties implements AutoCloseable {
   }
 
   void set(String key, String value) {
-    String former = System.setProperty(key, value);
-    before.putIfAbsent(key, former == null ? "" : former);
+    String previous = System.setProperty(key, value);
+    before.putIfAbsent(key, previous == null ? "" : previous);
   }
 
   @Override

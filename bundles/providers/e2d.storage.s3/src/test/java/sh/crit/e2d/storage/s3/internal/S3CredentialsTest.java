@@ -67,8 +67,8 @@ class S3CredentialsTest {
 
   /** The SDK reads a property instead of the environment variable. */
   private void property(String key, String value) {
-    String former = System.setProperty(key, value);
-    before.putIfAbsent(key, former == null ? "" : former);
+    String previous = System.setProperty(key, value);
+    before.putIfAbsent(key, previous == null ? "" : previous);
   }
 
   private S3Settings settings() throws E2dException {

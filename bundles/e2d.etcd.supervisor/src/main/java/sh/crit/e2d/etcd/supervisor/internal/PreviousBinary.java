@@ -22,9 +22,9 @@ import sh.crit.e2d.etcd.internal.program.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /** Keeps the program of the running etcd, so that the node can return to it. */
-record FormerBinary(
+record PreviousBinary(
     EtcdSettings settings, StartSpace space, EtcdSelector selector, RunningLaunch launch) {
-  private static final Logger LOGGER = LoggerFactory.getLogger(FormerBinary.class);
+  private static final Logger LOGGER = LoggerFactory.getLogger(PreviousBinary.class);
 
   /** See {@link BinaryManager#keep}. */
   Path keep(long pid) throws E2dException {
@@ -68,7 +68,7 @@ record FormerBinary(
    * @throws E2dException STORAGE_UNUSABLE; a partial copy is deleted
    */
   private Path copy(long pid) throws E2dException {
-    Path file = settings.files().formerEtcd();
+    Path file = settings.files().previousEtcd();
     Path fresh = file.resolveSibling("etcd.new");
     Path program = Path.of("/proc", Long.toString(pid), "exe");
     try {

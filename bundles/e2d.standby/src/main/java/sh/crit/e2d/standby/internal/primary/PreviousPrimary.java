@@ -17,9 +17,9 @@ import sh.crit.e2d.standby.internal.state.Succession.Stage;
  * Tells the cluster that this one has taken over from, through its store, and finds out there if
  * this one is not the successor that counts. One thread at a time; any may ask for the problem.
  */
-final class FormerPrimary {
+final class PreviousPrimary {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FormerPrimary.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PreviousPrimary.class);
   private static final Duration OFTEN = Duration.ofSeconds(2);
   private static final Duration SELDOM = Duration.ofMinutes(1);
 
@@ -27,7 +27,7 @@ final class FormerPrimary {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /**
-   * For so long a rival counts although the former primary has confirmed this cluster, as in a
+   * For so long a rival counts although the previous primary has confirmed this cluster, as in a
    * store that ignores conditions. Later the store may be that of an unrelated cluster.
    */
   private static final Duration RECENT = Duration.ofMinutes(10);
@@ -41,7 +41,7 @@ final class FormerPrimary {
   private long rewrittenFor;
   private volatile String problem = "";
 
-  FormerPrimary(StandbyParts parts) {
+  PreviousPrimary(StandbyParts parts) {
     this.parts = parts;
     this.lookedNanos = parts.node().longAgo();
   }

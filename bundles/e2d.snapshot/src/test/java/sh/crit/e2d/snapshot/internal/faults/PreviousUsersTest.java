@@ -31,8 +31,8 @@ import sh.crit.e2d.spi.storage.Condition;
 
 /** The newest keys can be had only with users that have been changed since. */
 @ExtendWith(Quiet.class)
-class FormerUsersTest {
-  private static final String FORMER = "outdated users and roles";
+class PreviousUsersTest {
+  private static final String PREVIOUS = "outdated users and roles";
 
   @TempDir(factory = MemoryDir.class)
   Path dir;
@@ -100,7 +100,7 @@ class FormerUsersTest {
 
   private String question(BackupNode node) {
     String asked = assertThrows(E2dException.class, () -> restore(node)).getMessage();
-    assertTrue(asked.contains(FORMER) && asked.lines().count() == 1, asked);
+    assertTrue(asked.contains(PREVIOUS) && asked.lines().count() == 1, asked);
     assertEquals(asked, node.offers().choice().orElseThrow().why());
     return asked;
   }
@@ -127,7 +127,7 @@ class FormerUsersTest {
       assertEquals(chosen, restore(node));
       assertTrue(node.offers().choice().orElseThrow().made());
     }
-    assertTrue(node.warnings().toString().contains(FORMER));
+    assertTrue(node.warnings().toString().contains(PREVIOUS));
   }
 
   @Test
@@ -213,7 +213,7 @@ class FormerUsersTest {
   }
 
   @Test
-  void aChangeCountsThatIsNotedBesideTheFormerBackup() throws Exception {
+  void aChangeCountsThatIsNotedBesideThePreviousBackup() throws Exception {
     world.etcd.authVersion++;
     write();
     world.timing.pass(Duration.ofSeconds(5));
@@ -228,7 +228,7 @@ class FormerUsersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void aFormerTimelineIsUsedOnlyWithTheSameUsers(int changes) throws Exception {
+  void aPreviousTimelineIsUsedOnlyWithTheSameUsers(int changes) throws Exception {
     world.etcd.restored(world.etcd.at(before));
     world.etcd.authVersion += changes;
     world.timing.pass(Duration.ofMinutes(1));
@@ -269,21 +269,21 @@ class FormerUsersTest {
     assertEquals("", world.node().service().find("", then).base().problem());
     world.etcd.authVersion++;
 
-    assertTrue(world.node().service().find("", then).base().problem().contains(FORMER));
-    assertTrue(world.node().service().find(first.id(), null).base().problem().contains(FORMER));
+    assertTrue(world.node().service().find("", then).base().problem().contains(PREVIOUS));
+    assertTrue(world.node().service().find(first.id(), null).base().problem().contains(PREVIOUS));
     List<String> lines = new ArrayList<>();
     world.node().service().unpack("", null, dir.resolve("to"), lines::add);
-    assertTrue(lines.toString().contains(FORMER), lines.toString());
+    assertTrue(lines.toString().contains(PREVIOUS), lines.toString());
   }
 
   @Test
-  void aCopyOfAFormerBackupWaitsToo() throws Exception {
+  void aCopyOfAPreviousBackupWaitsToo() throws Exception {
     world.etcd.authVersion++;
     backUp();
     delete(".users");
     List<String> lines = new ArrayList<>();
     world.node().service().copy(first.id(), World.OTHER, lines::add);
-    assertTrue(lines.toString().contains(FORMER), lines.toString());
+    assertTrue(lines.toString().contains(PREVIOUS), lines.toString());
     question(world.node(World.OTHER));
 
     assertEquals("", world.node().service().copy("", World.OTHER, line -> {}).problem());
@@ -301,22 +301,22 @@ class FormerUsersTest {
   @Test
   void aStandbyLearnsOfNewUsersWithTheFirstWriteAfterThem() throws Exception {
     Replication standby = world.node().replication();
-    long former = standby.ownUsers();
+    long previous = standby.ownUsers();
     Replication.Tail tail = standby.tail(World.URL, standby.history(World.URL, first.id()));
     write();
     assertTrue(tail.after(world.etcd.revision - 1, true).isPresent());
-    assertEquals(former, tail.users());
+    assertEquals(previous, tail.users());
 
     long before = world.etcd.revision;
     world.etcd.authVersion++;
     write();
     assertTrue(tail.after(before, true).isPresent());
-    assertEquals(former + 1, tail.users());
-    assertEquals(new Replication.Users(former, former + 1), standby.users(World.URL));
+    assertEquals(previous + 1, tail.users());
+    assertEquals(new Replication.Users(previous, previous + 1), standby.users(World.URL));
     assertEquals(world.etcd.revision, standby.backups(World.URL).newest().orElseThrow().revision());
 
     backUp();
-    assertEquals(new Replication.Users(former + 1, former + 1), standby.users(World.URL));
+    assertEquals(new Replication.Users(previous + 1, previous + 1), standby.users(World.URL));
   }
 
   @Test

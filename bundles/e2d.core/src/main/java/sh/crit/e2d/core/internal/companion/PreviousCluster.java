@@ -15,12 +15,12 @@ import sh.crit.e2d.internal.cluster.Member;
  *     continue its data
  * @param seenMillis when it was left, or has last answered
  */
-record FormerCluster(ClusterReading last, boolean preferred, long seenMillis) {
+record PreviousCluster(ClusterReading last, boolean preferred, long seenMillis) {
 
   /** Machines that are gone make each round slow, so they are not asked for ever. */
   private static final Duration AWAITED = Duration.ofDays(1);
 
-  FormerCluster {
+  PreviousCluster {
     Objects.requireNonNull(last);
   }
 
@@ -35,13 +35,13 @@ record FormerCluster(ClusterReading last, boolean preferred, long seenMillis) {
   }
 
   /** Returns what is still to be awaited of it after a round. */
-  Optional<FormerCluster> after(EndpointSurvey survey, ClusterReading followed, long nowMillis) {
+  Optional<PreviousCluster> after(EndpointSurvey survey, ClusterReading followed, long nowMillis) {
     List<Member> out = leftOut(last, followed);
     boolean answers =
         out.stream().anyMatch(member -> survey.ofMember(last, member).findAny().isPresent());
     long seen = answers ? nowMillis : seenMillis;
     return out.size() > last.voters() / 2 && nowMillis - seen < AWAITED.toMillis()
-        ? Optional.of(new FormerCluster(last, preferred, seen))
+        ? Optional.of(new PreviousCluster(last, preferred, seen))
         : Optional.empty();
   }
 

@@ -8,28 +8,29 @@ import sh.crit.e2d.common.etcd.EtcdQuota;
 /**
  * The quota with which an etcd starts on existing data. One member whose database is larger than
  * its own quota stops the writes of the whole cluster. So a quota that was lowered below the
- * database takes effect when the database has become smaller; until then the former one stays.
+ * database takes effect when the database has become smaller; until then the previous one stays.
  */
-final class FormerQuota {
+final class PreviousQuota {
   private static final String FLAG = "--" + EtcdQuota.FLAG + "=";
 
-  private FormerQuota() {}
+  private PreviousQuota() {}
 
   /**
    * Returns the flags for the start.
    *
    * @param configured the flags as configured
-   * @param former the flags of the last start; empty if unknown
+   * @param previous the flags of the last start; empty if unknown
    * @param database the size of the database file
    */
-  static List<String> keep(List<String> configured, Optional<List<String>> former, long database) {
+  static List<String> keep(
+      List<String> configured, Optional<List<String>> previous, long database) {
     long now = bytes(configured);
-    if (database < now || former.isEmpty() || bytes(former.get()) <= now) {
+    if (database < now || previous.isEmpty() || bytes(previous.get()) <= now) {
       return configured;
     }
     List<String> flags = new ArrayList<>(configured);
     flags.removeIf(flag -> flag.startsWith(FLAG));
-    former.get().stream().filter(flag -> flag.startsWith(FLAG)).forEach(flags::add);
+    previous.get().stream().filter(flag -> flag.startsWith(FLAG)).forEach(flags::add);
     return flags;
   }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FormerQuotaTest {
+class PreviousQuotaTest {
   private static final String QUOTA = "--quota-backend-bytes=";
 
   private static List<String> flags(String quota) {
@@ -27,12 +27,13 @@ class FormerQuotaTest {
     "100, 100, 200, 100", // a database that is full
   })
   void isKeptWhereALowerOneWouldStopAllWrites(
-      String now, String former, long database, String kept) {
-    assertEquals(flags(kept), FormerQuota.keep(flags(now), Optional.of(flags(former)), database));
+      String now, String previous, long database, String kept) {
+    assertEquals(
+        flags(kept), PreviousQuota.keep(flags(now), Optional.of(flags(previous)), database));
   }
 
   @Test
   void withoutARecordTheConfigurationCounts() {
-    assertEquals(flags("100"), FormerQuota.keep(flags("100"), Optional.empty(), 200));
+    assertEquals(flags("100"), PreviousQuota.keep(flags("100"), Optional.empty(), 200));
   }
 }

@@ -28,8 +28,8 @@ import sh.crit.e2d.internal.snapshot.Backups.LastEtcd;
  * Finds the version of etcd that a lost cluster ran. That is the one of its last backup in any
  * node's store, whichever backup is restored. A store that fails does not prevent the restore.
  */
-final class FormerVersion implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FormerVersion.class);
+final class PreviousVersion implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PreviousVersion.class);
   private static final String TOPIC = "last-etcd";
   private static final Pattern ANSWER = Pattern.compile("([\\w.+-]{1,50}) (\\d{1,18})");
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ final class FormerVersion implements AutoCloseable {
   /** A store may hang, and other questions to this node still need a thread. */
   private final Semaphore readings = new Semaphore(1);
 
-  FormerVersion(Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers) {
+  PreviousVersion(Supplier<Optional<Backups>> backups, StoreRestorer.Peers peers) {
     this.backups = backups;
     this.peers = peers;
     this.answering = peers.questions().answer(TOPIC, Asker.ANYBODY, this::answer);
