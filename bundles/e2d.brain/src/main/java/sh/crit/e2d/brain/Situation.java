@@ -50,7 +50,7 @@ public enum Situation {
   RESTORE_REQUESTED(21),
   /** The cluster lists this member at an address that the node no longer has. */
   ADDRESS_CHANGED(22),
-  /** The leader's disk, processor or links are much worse than this voter's. */
+  /** The leader's disk, CPU or links are much worse than this voter's. */
   SICK_LEADER(23),
   /** The local etcd neither answers nor works. */
   HUNG_ETCD(24),

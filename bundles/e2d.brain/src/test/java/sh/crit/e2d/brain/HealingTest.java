@@ -80,7 +80,7 @@ class HealingTest {
   void anUnknownFigureIsNeitherUnhealthyNorBetter() {
     cluster.n1.disk = Vitals.Disk.NONE;
     cluster.n1.progress = Vitals.Progress.NONE;
-    cluster.n1.processor = Vitals.Processor.NONE;
+    cluster.n1.cpu = Vitals.Cpu.NONE;
     assertEquals(List.of(), cluster.healthProblems());
     cluster.n2.disk = SLOW;
     assertNoStepFor(60);
@@ -145,12 +145,12 @@ class HealingTest {
   }
 
   @Test
-  void aLeaderLacksProcessorTimeOnlyBesideABetterVoter() {
-    cluster.n2.processor = new Vitals.Processor(80, 9, false);
-    cluster.n1.processor = new Vitals.Processor(30, 5, false);
-    cluster.n3.processor = cluster.n1.processor;
+  void aLeaderLacksCpuTimeOnlyBesideABetterVoter() {
+    cluster.n2.cpu = new Vitals.Cpu(80, 9, false);
+    cluster.n1.cpu = new Vitals.Cpu(30, 5, false);
+    cluster.n3.cpu = cluster.n1.cpu;
     assertNoStepFor(60);
-    cluster.n1.processor = new Vitals.Processor(0, 1, false);
+    cluster.n1.cpu = new Vitals.Cpu(0, 1, false);
     assertOnlyHealthProblem("n2 is short of CPU");
     assertStepWithin(6, TAKE);
   }

@@ -45,7 +45,7 @@ final class UnhealthyCluster {
   final class Node {
     final int id;
     Vitals.Disk disk = FAST;
-    Vitals.Processor processor = new Vitals.Processor(0, 1, false);
+    Vitals.Cpu cpu = new Vitals.Cpu(0, 1, false);
     Vitals.Ram ram = Vitals.Ram.NONE;
     Vitals.Progress progress = SERVING;
     Vitals.Crashes crashes = Vitals.Crashes.NONE;
@@ -64,7 +64,7 @@ final class UnhealthyCluster {
 
     Vitals vitals() {
       return new Vitals(
-          Vitals.Timers.DEFAULT, disk, processor, ram, progress, crashes, links, comparison);
+          Vitals.Timers.DEFAULT, disk, cpu, ram, progress, crashes, links, comparison);
     }
 
     DataDescriptor data() {

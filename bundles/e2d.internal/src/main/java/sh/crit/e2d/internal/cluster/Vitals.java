@@ -11,7 +11,7 @@ import java.util.List;
 public record Vitals(
     Timers timers,
     Disk disk,
-    Processor processor,
+    Cpu processor,
     Ram ram,
     Progress progress,
     Crashes crashes,
@@ -25,7 +25,7 @@ public record Vitals(
       new Vitals(
           Timers.DEFAULT,
           Disk.NONE,
-          Processor.NONE,
+          Cpu.NONE,
           Ram.NONE,
           Progress.NONE,
           Crashes.NONE,
@@ -53,18 +53,18 @@ public record Vitals(
   }
 
   /**
-   * The processor time of etcd, over about five seconds.
+   * The CPU time of etcd, over about five seconds.
    *
-   * @param waitPercent the share of the time in which etcd was waiting for a processor
+   * @param waitPercent the share of the time in which etcd was waiting for a CPU
    * @param slowdown the time that it ran or waited, divided by the time that it ran
-   * @param throttled whether the limit of its control group caused most of the waiting
+   * @param throttled whether the limit of its cgroup caused most of the waiting
    */
-  public record Processor(long waitPercent, long slowdown, boolean throttled) {
-    public static final Processor NONE = new Processor(UNKNOWN, UNKNOWN, false);
+  public record Cpu(long waitPercent, long slowdown, boolean throttled) {
+    public static final Cpu NONE = new Cpu(UNKNOWN, UNKNOWN, false);
   }
 
   /**
-   * The memory of etcd's control group, or of the machine if that has less left.
+   * The memory of etcd's cgroup, or of the machine if that has less left.
    *
    * @param usedPercent the share of the limit that the kernel cannot reclaim
    * @param databaseBytes the size of etcd's database file
@@ -81,7 +81,7 @@ public record Vitals(
    * @param silentMillis for how long it has not answered a request for its status, or has applied
    *     none of the entries that wait in its log
    * @param idleMillis for how much of that time, without a break until now, it has neither used nor
-   *     waited for a processor or a disk, apart from what its log and its connections need
+   *     waited for a CPU or a disk, apart from what its log and its connections need
    * @param served whether this process has begun to serve clients
    * @param answersPeers whether its peer port answers requests, as that of an etcd that waits for a
    *     quorum does

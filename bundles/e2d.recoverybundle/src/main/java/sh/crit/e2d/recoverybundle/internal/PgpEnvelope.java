@@ -25,7 +25,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * OpenPGP encryption by a passphrase, in the form that every version of GnuPG reads. Ciphers and
- * digests are Java's own, which use the processor's instructions.
+ * digests are Java's own, which use the CPU's instructions.
  */
 final class PgpEnvelope {
   private static final int BUFFER = 1 << 16;

@@ -125,7 +125,7 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
     return new Vitals(
         timers,
         local.disk(),
-        local.processor(),
+        local.cpu(),
         local.ram(),
         local.progress(),
         local.crashes(),

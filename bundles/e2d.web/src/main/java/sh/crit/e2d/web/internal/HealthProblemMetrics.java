@@ -83,22 +83,22 @@ final class HealthProblemMetrics {
     }
   }
 
-  private void resources(Vitals.Processor processor, Vitals.Ram ram) {
+  private void resources(Vitals.Cpu cpu, Vitals.Ram ram) {
     known(
         "e2d_etcd_cpu_wait_ratio",
         "Fraction of time that etcd waits for CPU",
-        processor.waitPercent(),
+        cpu.waitPercent(),
         PERCENT);
     known(
         "e2d_etcd_cpu_slowdown",
         "The time that etcd runs or waits, divided by the time that it runs",
-        processor.slowdown(),
+        cpu.slowdown(),
         1);
-    if (processor.waitPercent() != Vitals.UNKNOWN) {
+    if (cpu.waitPercent() != Vitals.UNKNOWN) {
       metrics.gauge(
           "e2d_etcd_cpu_throttled",
           "Whether the cgroup CPU limit throttles etcd",
-          processor.throttled() ? 1 : 0);
+          cpu.throttled() ? 1 : 0);
     }
     known("e2d_memory_limit_bytes", "The memory that etcd may use", ram.limitBytes(), 1);
     known(

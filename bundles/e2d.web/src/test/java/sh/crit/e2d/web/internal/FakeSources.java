@@ -305,7 +305,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         new Vitals(
             Vitals.Timers.DEFAULT,
             new Vitals.Disk(850, 0, ""),
-            new Vitals.Processor(20, 2, false),
+            new Vitals.Cpu(20, 2, false),
             new Vitals.Ram(1 << 30, 40, 4096),
             new Vitals.Progress(7, 0, 0, true, true, 0, 0, 0),
             Vitals.Crashes.NONE,

@@ -51,8 +51,8 @@ public final class EtcdUser implements ClientInterceptor {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * On a busy processor, etcd may never check a password within the time of a call, and each
-   * attempt makes it busier. So after this many timeouts in a row, a login may outlast its call.
+   * On a busy CPU, etcd may never check a password within the time of a call, and each attempt
+   * makes it busier. So after this many timeouts in a row, a login may outlast its call.
    */
   private static final int HASTY_LOGINS = 3;
 

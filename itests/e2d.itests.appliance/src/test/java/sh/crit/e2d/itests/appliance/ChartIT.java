@@ -51,7 +51,7 @@ import sh.crit.e2d.testkit.room.Slots;
  * written anew.
  */
 @Tag("long")
-@Slots(Slots.PROCESSOR)
+@Slots(Slots.CPU)
 class ChartIT {
   private static final String DEFINITIONS =
       "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";

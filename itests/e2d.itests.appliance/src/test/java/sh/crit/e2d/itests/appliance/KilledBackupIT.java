@@ -37,7 +37,7 @@ import sh.crit.e2d.testkit.room.Slots;
  * stored before stays intact, incomplete objects are never offered, and their remains are deleted.
  */
 @Tag("long")
-@Slots(Slots.PROCESSOR + 1)
+@Slots(Slots.CPU + 1)
 class KilledBackupIT {
   private static final int VALUES = 8;
   private static final int VALUE_BYTES = 700_000;

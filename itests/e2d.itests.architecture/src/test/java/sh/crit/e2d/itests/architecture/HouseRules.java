@@ -81,8 +81,8 @@ final class HouseRules {
   }
 
   /**
-   * On two processors, Java's common pool has one thread. While a task waits there, no process is
-   * seen to end, and no HTTP answer arrives.
+   * On two CPUs, Java's common pool has one thread. While a task waits there, no process is seen to
+   * end, and no HTTP answer arrives.
    */
   static ArchRule noCommonPool() {
     return noClasses()

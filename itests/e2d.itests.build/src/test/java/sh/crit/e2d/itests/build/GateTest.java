@@ -66,8 +66,8 @@ class GateTest {
   }
 
   @Test
-  void overlapsChecksAsFarAsTheProcessorsHaveSpace() throws Exception {
-    // So many processors that the load of the real machine holds no check back.
+  void overlapsChecksAsFarAsTheCpusHaveSpace() throws Exception {
+    // So many CPUs that the load of the real machine holds no check back.
     script.program("nproc", "echo 100");
     jobs("gate 9 450 main", "rotation 8 400 even", "rotation 1 1 odd", "full 1 alone huge");
     check("main", "until [ -e begun ]; do sleep 0.1; done; echo ended >> ran");

@@ -26,7 +26,7 @@ import sh.crit.e2d.testkit.room.Slots;
  * own versions, and only the artifacts that {@code mvnw install} installs.
  */
 @Tag("long")
-@Slots(Slots.PROCESSOR)
+@Slots(Slots.CPU)
 class LibraryIT {
   private static final Path PROGRAMS =
       Script.root().resolve("itests/e2d.itests.build/src/test/consumer");

@@ -37,7 +37,7 @@ import sh.crit.e2d.testkit.room.Slots;
  * by Maven with only the kit's artifacts of this build.
  */
 @Tag("long")
-@Slots(Slots.PROCESSOR)
+@Slots(Slots.CPU)
 class PluginsIT {
   /** What the appliance gives its plugins. */
   private static final String[] SHARED = {

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import sh.crit.e2d.brain.Situation;
 
-/** Runs many schedules of one size on all processors. */
+/** Runs many schedules of one size on all CPUs. */
 final class Campaign {
   /** One schedule with its result or its violation. */
   private record Run(
@@ -62,7 +62,7 @@ final class Campaign {
     return outcomes().stream().mapToLong(Simulation.Outcome::acknowledged).sum();
   }
 
-  /** Returns the violation of the lowest seed, whichever processor found one first, shrunk. */
+  /** Returns the violation of the lowest seed, whichever CPU found one first, shrunk. */
   void requireNoViolation() {
     runs.stream()
         .flatMap(r -> r.broken().stream())

@@ -102,7 +102,7 @@ final class SimVitals implements VitalsSource {
         new Vitals(
             Vitals.Timers.DEFAULT,
             disk(),
-            processor(),
+            cpu(),
             Vitals.Ram.NONE,
             progress(),
             new Vitals.Crashes(crashes, false, ""),
@@ -130,13 +130,13 @@ final class SimVitals implements VitalsSource {
         machine.diskContent().isFull() ? "No space left on device" : "");
   }
 
-  private Vitals.Processor processor() {
+  private Vitals.Cpu cpu() {
     if (host.server().isEmpty()) {
       waits.clear();
-      return Vitals.Processor.NONE;
+      return Vitals.Cpu.NONE;
     }
     long percent = median(waits, host.suffers(Affliction.LACKS_PROCESSOR) ? 90 : 0);
-    return new Vitals.Processor(percent, 100 / (100 - percent), false);
+    return new Vitals.Cpu(percent, 100 / (100 - percent), false);
   }
 
   private Vitals.Progress progress() {

@@ -28,12 +28,12 @@ final class SlotPool {
     this.slots = slots;
   }
 
-  /** The number of seats for which this machine has processors and memory. */
+  /** The number of seats for which this machine has CPUs and memory. */
   static int slotsOfThisMachine() {
     long memory =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    int byProcessors = Runtime.getRuntime().availableProcessors() * Slots.PROCESSOR;
-    return (int) Math.max(1, Math.min(byProcessors, memory / MEMORY_OF_A_SLOT));
+    int byCpus = Runtime.getRuntime().availableProcessors() * Slots.CPU;
+    return (int) Math.max(1, Math.min(byCpus, memory / MEMORY_OF_A_SLOT));
   }
 
   /**

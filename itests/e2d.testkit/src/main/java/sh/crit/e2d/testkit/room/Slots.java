@@ -18,8 +18,8 @@ public @interface Slots {
   /** A cluster of three. */
   int CLUSTER = 3;
 
-  /** The seats of one processor, for a test that computes or builds. */
-  int PROCESSOR = 2;
+  /** The seats of one CPU, for a test that computes or builds. */
+  int CPU = 2;
 
   /** The whole machine, however large it is. */
   int ALONE = Integer.MAX_VALUE;

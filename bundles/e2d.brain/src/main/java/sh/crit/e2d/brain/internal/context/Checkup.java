@@ -55,7 +55,7 @@ public final class Checkup {
           .or(() -> hung(node))
           .or(() -> files(node))
           .or(() -> slowness.disk(node))
-          .or(() -> slowness.processor(node))
+          .or(() -> slowness.cpu(node))
           .or(() -> links.port(node, Vitals.Port.PEER))
           .or(() -> slowness.links(node))
           .or(() -> behind(node))

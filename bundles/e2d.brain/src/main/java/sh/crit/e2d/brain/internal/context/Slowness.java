@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
- * Judges disks, processors and round trips. A member is slow if its figure matters beside etcd's
+ * Judges disks, CPUs and round trips. A member is slow if its figure matters beside etcd's
  * heartbeat interval, and another voter's is much better.
  */
 public final class Slowness {
@@ -22,7 +22,7 @@ public final class Slowness {
   private static final long WAIT_PERCENT = 50;
   private static final String FASTER_DISK =
       "look for other processes that use the disk, check" + " its IOPS limit, or use a faster disk";
-  private static final String MORE_PROCESSOR =
+  private static final String MORE_CPU =
       "raise the CPU limit, or move other workloads off the machine";
 
   private final List<MeasuredNode> voters;
@@ -48,7 +48,7 @@ public final class Slowness {
           isFarBelow(
               node.vitals().processor().slowdown(),
               unhealthy.vitals().processor().slowdown(),
-              waitsForProcessor(node));
+              waitsForCpu(node));
       case SLOW_LINKS ->
           isFarBelow(
               roundTrip(node), roundTrip(unhealthy), roundTrip(node) >= node.heartbeatMillis());
@@ -89,13 +89,13 @@ public final class Slowness {
                 FASTER_DISK));
   }
 
-  Optional<HealthProblem> processor(MeasuredNode node) {
-    Vitals.Processor processor = node.vitals().processor();
+  Optional<HealthProblem> cpu(MeasuredNode node) {
+    Vitals.Cpu cpu = node.vitals().processor();
     boolean lacks =
         node.running()
-            && waitsForProcessor(node)
+            && waitsForCpu(node)
             && (better(node, Cause.LACKS_PROCESSOR).isPresent()
-                || (processor.throttled() && !all(Slowness::isStarved))
+                || (cpu.throttled() && !all(Slowness::isStarved))
                 || (isStarved(node) && quorum == 1));
     return !lacks
         ? Optional.empty()
@@ -103,10 +103,10 @@ public final class Slowness {
             Cause.LACKS_PROCESSOR,
             node.name()
                 + " is short of CPU: its etcd waits "
-                + processor.waitPercent()
+                + cpu.waitPercent()
                 + " % of the time"
-                + (processor.throttled() ? " because of its CPU limit" : " for a CPU"),
-            MORE_PROCESSOR);
+                + (cpu.throttled() ? " because of its CPU limit" : " for a CPU"),
+            MORE_CPU);
   }
 
   Optional<HealthProblem> links(MeasuredNode node) {
@@ -150,7 +150,7 @@ public final class Slowness {
               "",
               Cause.LACKS_PROCESSOR,
               "all members are short of CPU: etcd spends most of its time waiting for a CPU",
-              MORE_PROCESSOR));
+              MORE_CPU));
     }
     return found;
   }
@@ -176,15 +176,14 @@ public final class Slowness {
     return sync(node) >= node.heartbeatMillis();
   }
 
-  private static boolean waitsForProcessor(MeasuredNode node) {
+  private static boolean waitsForCpu(MeasuredNode node) {
     return node.vitals().processor().waitPercent() >= WAIT_PERCENT;
   }
 
-  /** Whether it lacks processor time even without a comparison. */
+  /** Whether it lacks CPU time even without a comparison. */
   private static boolean isStarved(MeasuredNode node) {
-    Vitals.Processor processor = node.vitals().processor();
-    return waitsForProcessor(node)
-        && (processor.throttled() || processor.slowdown() >= FACTOR_AMONG_SLOW);
+    Vitals.Cpu cpu = node.vitals().processor();
+    return waitsForCpu(node) && (cpu.throttled() || cpu.slowdown() >= FACTOR_AMONG_SLOW);
   }
 
   /** How long it would wait as the leader for the nearest voters that make a quorum. */

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * Text of values as people type, paste and template it: with quotes within quotes, with the quotes
- * and spaces of a word processor, and with several values in one text. No value of a configuration
- * begins or ends with a quote.
+ * and spaces of a word CPU, and with several values in one text. No value of a configuration begins
+ * or ends with a quote.
  */
 public final class TypedText {
   private static final String QUOTES =

@@ -153,7 +153,7 @@ class UnhealthyMembersTest {
         new Vitals(
             Vitals.Timers.DEFAULT,
             Vitals.Disk.NONE,
-            Vitals.Processor.NONE,
+            Vitals.Cpu.NONE,
             Vitals.Ram.NONE,
             Vitals.Progress.NONE,
             Vitals.Crashes.NONE,

@@ -8,9 +8,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The chunks of versions 2 and 3: AES-256-GCM, which needs a tenth of the time of a hash on
- * processors without SHA instructions. The nonce is the chunk's number, because each object has its
- * own key.
+ * The chunks of versions 2 and 3: AES-256-GCM, which needs a tenth of the time of a hash on CPUs
+ * without SHA instructions. The nonce is the chunk's number, because each object has its own key.
  */
 final class GcmChunks implements Chunks {
   private static final int TAG_BYTES = 16;

@@ -43,7 +43,7 @@ final class NettyTransport {
   /** The flow-control window: how much a member may send before more is read. */
   static final int WINDOW = 1 << 20;
 
-  /** One pool that grows by 1 MiB. By default there are two larger ones for each processor. */
+  /** One pool that grows by 1 MiB. By default there are two larger ones for each CPU. */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 1, 1, 8192, 7, 0, 0, false);
 

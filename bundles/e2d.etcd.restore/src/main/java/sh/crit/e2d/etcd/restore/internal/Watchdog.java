@@ -19,7 +19,7 @@ final class Watchdog {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(Watchdog.class);
 
-  /** An etcd without work needs less than a thirtieth of a processor, for its timers. */
+  /** An etcd without work needs less than a thirtieth of a CPU, for its timers. */
   private static final int IDLE_SHARE = 30;
 
   /** It also writes less than this in a second, for its log and to answer health checks. */
@@ -65,7 +65,7 @@ final class Watchdog {
     ProcessWork.Amount done = work.sinceLastCall();
     boolean computes = done.processor().compareTo(patience.dividedBy(IDLE_SHARE)) > 0;
     boolean transfers = done.bytes() > IDLE_BYTES * patience.toMillis() / 1000;
-    // A process that waits for a slow disk or a busy processor shows little work in its counters.
+    // A process that waits for a slow disk or a busy CPU shows little work in its counters.
     boolean isHeldUp = !ProcessInfo.of(process.toHandle()).busyThreads().isEmpty();
     if (computes || transfers || isHeldUp) {
       watch();

@@ -53,13 +53,11 @@ class WatchdogTest {
     }
   }
 
-  /**
-   * Beside its rival, the process gets a seventieth of a processor, less than an idle etcd uses.
-   */
+  /** Beside its rival, the process gets a seventieth of a CPU, less than an idle etcd uses. */
   @Test
-  void leavesAProcessThatWaitsForAProcessor() throws Exception {
-    Process rival = computeOnOneProcessor(0);
-    Process starved = computeOnOneProcessor(19);
+  void leavesAProcessThatWaitsForACpu() throws Exception {
+    Process rival = computeOnOneCpu(0);
+    Process starved = computeOnOneCpu(19);
     try {
       Watchdog watchdog = Watchdog.of(starved, PATIENCE);
 
@@ -71,7 +69,7 @@ class WatchdogTest {
     }
   }
 
-  private static Process computeOnOneProcessor(int niceness) throws IOException {
+  private static Process computeOnOneCpu(int niceness) throws IOException {
     String first =
         Files.readString(Path.of("/proc/self/status"))
             .replaceAll("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");

@@ -56,7 +56,7 @@ public final class EtcdFirst {
   /** A node whose cluster has no quorum must be able to report that. */
   private static final Duration HEAD_START = Duration.ofSeconds(2);
 
-  /** All clients that have waited come back at once, and etcd needs the processors for them. */
+  /** All clients that have waited come back at once, and etcd needs the CPUs for them. */
   private static final Duration FOR_CLIENTS = Duration.ofMillis(300);
 
   private static final Duration FOR_ETCD = Duration.ofSeconds(20);

@@ -16,8 +16,8 @@ import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
  * Delays the rest of a start until etcd serves. After a power cycle all nodes of a cluster start at
- * once, often on few processors, and no client is served before a quorum of etcds runs. The shell
- * and other tools for operators are less urgent, so they start afterwards.
+ * once, often on few CPUs, and no client is served before a quorum of etcds runs. The shell and
+ * other tools for operators are less urgent, so they start afterwards.
  */
 final class EtcdHeadStart {
   /** The usual time until an etcd serves, for one that cannot be asked. */

@@ -84,8 +84,8 @@ final class StartMonitor {
   }
 
   /**
-   * The time until the next question: a fiftieth of the start so far, because answers take
-   * processor time from a start that is slow already.
+   * The time until the next question: a fiftieth of the start so far, because answers take CPU time
+   * from a start that is slow already.
    */
   Duration pause(long now) {
     long nanos = Math.max(MIN_PAUSE.toNanos(), (now - begin) / 50);

@@ -18,7 +18,7 @@ final class StartWork {
   /** An etcd that waits reads and writes too, but less than this in a window. */
   private static final long MIN_BYTES = 256 * 1024;
 
-  /** It also uses less than a tenth of a processor. */
+  /** It also uses less than a tenth of a CPU. */
   private static final long MIN_SHARE = 10;
 
   private final ProcessHandle appliance;

@@ -51,7 +51,7 @@ public record BackupSettings(
     FileSettings controlPlane,
     InheritedEncryption inheritance) {
 
-  /** The lowest levels, to leave the processor to etcd. */
+  /** The lowest levels, to leave the CPU to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
 
   private static final CompressionSettings ZSTD = new CompressionSettings(Compression.ZSTD, 1);

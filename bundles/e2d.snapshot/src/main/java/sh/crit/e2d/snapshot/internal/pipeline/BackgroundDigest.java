@@ -7,7 +7,7 @@ import sh.crit.e2d.common.files.Sha256;
 
 /**
  * Hashes what is written to it on another thread. A backup needs the hashes of its database and
- * mostly of its object, which take most of the time on processors without SHA instructions.
+ * mostly of its object, which take most of the time on CPUs without SHA instructions.
  */
 final class BackgroundDigest extends BackgroundOutput {
   private final MessageDigest digest;

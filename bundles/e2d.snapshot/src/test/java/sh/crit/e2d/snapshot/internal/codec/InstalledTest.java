@@ -35,8 +35,8 @@ class InstalledTest {
     assertEquals(Optional.empty(), ZstdLibrary.library("zstd"));
   }
 
-  private Path write(String processor) throws Exception {
-    Path directory = Files.createDirectories(home.resolve("lib/native").resolve(processor));
+  private Path write(String cpu) throws Exception {
+    Path directory = Files.createDirectories(home.resolve("lib/native").resolve(cpu));
     return Files.writeString(directory.resolve(System.mapLibraryName("zstd")), "no library");
   }
 }

@@ -97,7 +97,7 @@ final class DatabaseScan {
       for (Peer peer : remaining()) {
         answers.put(peer, questions.compare(peer.node, from, own));
       }
-      // Together with the peers' turn, this leaves each disk and processor alone most of the time.
+      // Together with the peers' turn, this leaves each disk and CPU alone most of the time.
       TimeUnit.NANOSECONDS.sleep(own.end().isBefore(end) ? 2 * (System.nanoTime() - begin) : 0);
       for (var answer : answers.entrySet()) {
         Match match = answer.getValue().join();

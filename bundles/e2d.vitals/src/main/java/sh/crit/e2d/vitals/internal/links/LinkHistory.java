@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.cluster.Vitals.Port;
 final class LinkHistory {
   private static final int FAILURES = 3;
 
-  /** Three turns of three ports. A busy processor only ever lengthens a round trip. */
+  /** Three turns of three ports. A busy CPU only ever lengthens a round trip. */
   private static final int ROUND_TRIPS = 9;
 
   private static final long ROUND_TRIP_STEP = 5;

@@ -29,7 +29,7 @@ final class CrashCounter {
   private long unwellAt;
   private long memoryBlamedUntil;
 
-  /** Notes that the kernel has killed a process of etcd's control group for lack of memory. */
+  /** Notes that the kernel has killed a process of etcd's cgroup for lack of memory. */
   void killedForMemory(long now) {
     memoryBlamedUntil = now + KILL_TO_EXIT_MILLIS;
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.machine.ControlGroups;
-import sh.crit.e2d.common.machine.ProcessorUse;
+import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.internal.cluster.Vitals;
@@ -18,14 +18,14 @@ import sh.crit.e2d.internal.cluster.Vitals;
  *
  * <p>An etcd in a deadlock still takes requests, votes and syncs its log, so none of that is work.
  * Work changes the files of the database, reads from the disk, keeps one thread busy for long, or
- * needs more of a processor than the traffic explains. One thread; may block with the disk.
+ * needs more of a CPU than the traffic explains. One thread; may block with the disk.
  *
  * <p>An etcd that computes with more than half a core counts as working.
  */
 final class IdleDetector {
   private static final long BUSY_PERCENT = 50;
 
-  /** More processor time than a member needs for each read or write of a socket or of its log. */
+  /** More CPU time than a member needs for each read or write of a socket or of its log. */
   private static final long NANOS_PER_CALL = 150_000;
 
   /**
@@ -42,7 +42,7 @@ final class IdleDetector {
   private long dataStamp;
   private final Path log;
   private long logStamp;
-  private ProcessorUse use;
+  private CpuUse use;
   private long calls;
   private Set<String> busy;
   private long measuredAt;
@@ -60,7 +60,7 @@ final class IdleDetector {
 
     this.log = snapshots.resolveSibling("wal");
     this.logStamp = stamp(log);
-    this.use = new ProcessorUse(pid, groups);
+    this.use = new CpuUse(pid, groups);
     this.calls = process.readsAndWrites();
     this.busy = process.busyThreads();
     this.measuredAt = now;
@@ -104,11 +104,11 @@ final class IdleDetector {
     return hidden ? Vitals.UNKNOWN : idleMillis;
   }
 
-  /** The time in which it ran or waited for a processor, without the share of the traffic. */
+  /** The time in which it ran or waited for a CPU, without the share of the traffic. */
   private long computedMillis(long ranNanos) {
-    ProcessorUse before = use;
-    use = new ProcessorUse(pid, groups);
-    long waited = use.since(before).map(ProcessorUse.Times::waitedNanos).orElse(0L);
+    CpuUse before = use;
+    use = new CpuUse(pid, groups);
+    long waited = use.since(before).map(CpuUse.Times::waitedNanos).orElse(0L);
     long callsBefore = calls;
     calls = process.readsAndWrites();
     double traffic = (double) (calls - callsBefore) * NANOS_PER_CALL / Math.max(1, ranNanos);

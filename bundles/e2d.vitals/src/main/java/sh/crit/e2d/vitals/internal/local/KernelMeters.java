@@ -3,10 +3,10 @@ package sh.crit.e2d.vitals.internal.local;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.common.machine.ControlGroups;
-import sh.crit.e2d.common.machine.ProcessorUse;
+import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Vitals.Cpu;
 import sh.crit.e2d.internal.cluster.Vitals.Crashes;
-import sh.crit.e2d.internal.cluster.Vitals.Processor;
 import sh.crit.e2d.internal.cluster.Vitals.Progress;
 import sh.crit.e2d.internal.cluster.Vitals.Ram;
 
@@ -17,11 +17,11 @@ import sh.crit.e2d.internal.cluster.Vitals.Ram;
 final class KernelMeters {
   private final RamMeter ramMeter = new RamMeter();
   private final CrashCounter crashCounter = new CrashCounter();
-  private ProcessorMeter processorMeter = new ProcessorMeter();
+  private CpuMeter cpuMeter = new CpuMeter();
   private ControlGroups groups;
   private OptionalLong kills;
   private long pid;
-  private volatile Processor processor = Processor.NONE;
+  private volatile Cpu cpu = Cpu.NONE;
   private volatile Ram ram = Ram.NONE;
   private volatile Crashes crashes = Crashes.NONE;
 
@@ -47,15 +47,14 @@ final class KernelMeters {
     }
     if (others.isPresent() || pid != state.pid()) {
       pid = state.pid();
-      processorMeter = new ProcessorMeter();
+      cpuMeter = new CpuMeter();
     }
-    processor =
-        state.running() ? processorMeter.next(now, new ProcessorUse(pid, groups)) : Processor.NONE;
+    cpu = state.running() ? cpuMeter.next(now, new CpuUse(pid, groups)) : Cpu.NONE;
     ram = ramMeter.next(groups.memory(), databaseBytes);
   }
 
-  Processor processor() {
-    return processor;
+  Cpu cpu() {
+    return cpu;
   }
 
   Ram ram() {

@@ -11,9 +11,9 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
+import sh.crit.e2d.internal.cluster.Vitals.Cpu;
 import sh.crit.e2d.internal.cluster.Vitals.Crashes;
 import sh.crit.e2d.internal.cluster.Vitals.Disk;
-import sh.crit.e2d.internal.cluster.Vitals.Processor;
 import sh.crit.e2d.internal.cluster.Vitals.Progress;
 import sh.crit.e2d.internal.cluster.Vitals.Ram;
 import sh.crit.e2d.internal.cluster.Vitals.Timers;
@@ -33,7 +33,7 @@ public final class LocalVitals implements AutoCloseable {
   private static final Duration SELDOM = Duration.ofSeconds(5);
   private static final Duration SIGHTING_LIFETIME = Duration.ofSeconds(30);
 
-  /** An etcd that waits so much for a processor measures that wait in its syncs too. */
+  /** An etcd that waits so much for a CPU measures that wait in its syncs too. */
   private static final long STARVED_PERCENT = 50;
 
   // A disk that stands still is a finding, and no failure of the loop that waits for it.
@@ -93,7 +93,7 @@ public final class LocalVitals implements AutoCloseable {
 
   private void measureWal() {
     Optional<ProgressMeter> etcd = current().filter(of -> of.progress().served());
-    if (etcd.isEmpty() || processor().waitPercent() >= STARVED_PERCENT) {
+    if (etcd.isEmpty() || cpu().waitPercent() >= STARVED_PERCENT) {
       wal.forget();
     } else {
       wal.measure(
@@ -145,8 +145,8 @@ public final class LocalVitals implements AutoCloseable {
     return new Disk(syncMillis.follow(millis, tolerance), own.stalledMillis(), own.failure());
   }
 
-  public Processor processor() {
-    return kernel.processor();
+  public Cpu cpu() {
+    return kernel.cpu();
   }
 
   public Ram ram() {

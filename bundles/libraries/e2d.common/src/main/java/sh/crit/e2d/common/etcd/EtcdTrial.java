@@ -35,9 +35,7 @@ public final class EtcdTrial {
   /** etcd reserves two files for its log. */
   private static final long DATA_BYTES = 130_000_000;
 
-  /**
-   * If this process is killed meanwhile, etcd ends when it has used some seconds of a processor.
-   */
+  /** If this process is killed meanwhile, etcd ends when it has used some seconds of a CPU. */
   private static final List<String> LIMITED =
       List.of("sh", "-c", "ulimit -t 20; exec \"$0\" \"$@\"");
 

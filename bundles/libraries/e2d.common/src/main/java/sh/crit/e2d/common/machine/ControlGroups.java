@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The limits of a process: those of its control groups in version 1 or 2, of their parents as far
- * as these are visible, and of the machine. The groups are found once, and can still be read when
- * the process has ended. Any thread; nothing here waits for a disk.
+ * The limits of a process: those of its cgroups in version 1 or 2, of their parents as far as these
+ * are visible, and of the machine. The groups are found once, and can still be read when the
+ * process has ended. Any thread; nothing here waits for a disk.
  */
 public final class ControlGroups {
   /** The lines of memory.stat that count what cannot be reclaimed, in version 1 and 2. */
@@ -23,13 +23,13 @@ public final class ControlGroups {
   private final Path proc;
   private final KernelFile membership;
   private final List<Path> memory;
-  private final List<Path> processor;
+  private final List<Path> cpu;
 
   /**
    * A limit of memory.
    *
    * @param usedBytes what the kernel cannot reclaim, so without cached files
-   * @param ofGroup whether a control group sets it, and not the size of the machine
+   * @param ofGroup whether a cgroup sets it, and not the size of the machine
    */
   public record MemoryLimit(long limitBytes, long usedBytes, boolean ofGroup) {}
 
@@ -40,7 +40,7 @@ public final class ControlGroups {
     List<MountPoint> mounts = MountPoint.read(proc.resolve("self/mountinfo"));
     this.proc = proc;
     this.memory = directories("memory", groups, mounts);
-    this.processor = directories("cpu", groups, mounts);
+    this.cpu = directories("cpu", groups, mounts);
   }
 
   public static ControlGroups of(long pid) {
@@ -139,9 +139,9 @@ public final class ControlGroups {
   }
 
   /**
-   * How much limits of processor time have held the group up so far.
+   * How much limits of CPU time have held the group up so far.
    *
-   * @param nanos summed over all processors
+   * @param nanos summed over all CPUs
    * @param periodNanos the length of all periods in which that happened
    */
   record Throttling(long nanos, long periodNanos) {}
@@ -149,7 +149,7 @@ public final class ControlGroups {
   Throttling throttling() {
     long nanos = 0;
     long periodMicros = 0;
-    for (Path group : processor) {
+    for (Path group : cpu) {
       KernelFile stat = KernelFile.read(group.resolve("cpu.stat"));
       long periods = stat.number("nr_throttled").orElse(0);
       if (periods > 0) {

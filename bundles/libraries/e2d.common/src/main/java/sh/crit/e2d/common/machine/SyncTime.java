@@ -35,17 +35,17 @@ public final class SyncTime {
     block.putLong(0, ThreadLocalRandom.current().nextLong());
 
     long start = System.nanoTime();
-    long waited = waitedForProcessor();
+    long waited = waitedForCpu();
     while (block.hasRemaining()) {
       channel.write(block);
     }
     channel.force(false);
-    waited = waitedForProcessor() - waited;
+    waited = waitedForCpu() - waited;
     return Duration.ofNanos(Math.max(1, System.nanoTime() - start - Math.max(0, waited)));
   }
 
-  /** A busy processor must not look like a slow disk. */
-  private static long waitedForProcessor() {
+  /** A busy CPU must not look like a slow disk. */
+  private static long waitedForCpu() {
     return KernelFile.read(Path.of("/proc/thread-self/schedstat")).secondNumber().orElse(0);
   }
 }

@@ -172,8 +172,8 @@ public final class ProcessInfo {
     return bytesReadFromDisk() + counted("status", "VmHWM") * 1024;
   }
 
-  /** The processor time that it has used. */
-  public Duration processorTime() {
+  /** The CPU time that it has used. */
+  public Duration cpuTime() {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 

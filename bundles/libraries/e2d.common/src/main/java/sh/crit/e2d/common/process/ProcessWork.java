@@ -14,9 +14,9 @@ public final class ProcessWork {
   private final ProcessInfo process;
   private final ToLongFunction<ProcessInfo> counter;
   private long bytes;
-  private Duration processor;
+  private Duration cpu;
 
-  /** The bytes that a process has moved, and the processor time that it has used. */
+  /** The bytes that a process has moved, and the CPU time that it has used. */
   public record Amount(long bytes, Duration processor) {}
 
   /**
@@ -28,15 +28,15 @@ public final class ProcessWork {
     this.process = ProcessInfo.of(handle);
     this.counter = counter;
     this.bytes = counter.applyAsLong(process);
-    this.processor = process.processorTime();
+    this.cpu = process.cpuTime();
   }
 
   /** Returns the work since the last call, or since the beginning. */
   public Amount sinceLastCall() {
-    Amount before = new Amount(bytes, processor);
+    Amount before = new Amount(bytes, cpu);
     bytes = counter.applyAsLong(process);
-    processor = process.processorTime();
-    return new Amount(bytes - before.bytes(), processor.minus(before.processor()));
+    cpu = process.cpuTime();
+    return new Amount(bytes - before.bytes(), cpu.minus(before.processor()));
   }
 
   /**

@@ -51,19 +51,17 @@ class ControlGroupsTest {
   }
 
   @Test
-  void countsThrottlingOnManyProcessorsOnce() throws IOException {
+  void countsThrottlingOnManyCpusOnce() throws IOException {
     ControlGroups groups = groups("0::/", "/", "cgroup2 cgroup2 rw");
     write("7/task/7/schedstat", "10 20 1");
-    ProcessorUse before = new ProcessorUse(7, groups);
+    CpuUse before = new CpuUse(7, groups);
     write("7/task/7/schedstat", "40 70 2");
-    assertEquals(
-        Optional.of(new ProcessorUse.Times(30, 50, 0)), new ProcessorUse(7, groups).since(before));
+    assertEquals(Optional.of(new CpuUse.Times(30, 50, 0)), new CpuUse(7, groups).since(before));
 
     write("sys/cpu.max", "50 100");
     write("sys/cpu.stat", "nr_throttled 2", "throttled_usec 900");
     assertEquals(
-        Optional.of(new ProcessorUse.Times(30, 200_000, 200_000)),
-        new ProcessorUse(7, groups).since(before));
+        Optional.of(new CpuUse.Times(30, 200_000, 200_000)), new CpuUse(7, groups).since(before));
   }
 
   @Test
@@ -71,6 +69,6 @@ class ControlGroupsTest {
     ControlGroups groups = new ControlGroups(dir, 7);
     assertEquals(Optional.empty(), groups.memory());
     assertEquals(OptionalLong.empty(), groups.killsForMemory());
-    assertEquals(Optional.empty(), new ProcessorUse(7, groups).since(new ProcessorUse(7, groups)));
+    assertEquals(Optional.empty(), new CpuUse(7, groups).since(new CpuUse(7, groups)));
   }
 }

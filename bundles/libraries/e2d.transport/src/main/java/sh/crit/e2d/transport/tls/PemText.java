@@ -18,7 +18,7 @@ import sh.crit.e2d.common.files.SavedText;
 
 /**
  * Finds the blocks of a PEM file, whatever people and programs have made of it: another encoding,
- * one long line, line ends written as {@code \n}, dashes that a word processor changed, or DER.
+ * one long line, line ends written as {@code \n}, dashes that a word CPU changed, or DER.
  */
 final class PemText {
   /** More than all CAs trusted by an operating system need. */

@@ -73,9 +73,9 @@ final class BackupBench {
   /**
    * {@code fill URL MEBIBYTES}, {@code backup URL STORE KEY FORM [ROUNDS]}, {@code read STORE KEY
    * [FILE [ROUNDS [DATA]]]}, where DATA is a data directory to make of the file, with the etcd of
-   * {@code -Dbench.binary}. Prints milliseconds, bytes, the peak memory in MB and the processor
-   * time in milliseconds; for several rounds, those of the last one. For TLS: {@code
-   * -Dbench.caCert}, {@code serverCert}, {@code serverKey}.
+   * {@code -Dbench.binary}. Prints milliseconds, bytes, the peak memory in MB and the CPU time in
+   * milliseconds; for several rounds, those of the last one. For TLS: {@code -Dbench.caCert},
+   * {@code serverCert}, {@code serverKey}.
    */
   public static void main(String[] args) throws Exception {
     PrintStream out = System.out;
@@ -221,12 +221,12 @@ final class BackupBench {
 
   private void told(long start, long spent, long bytes) throws IOException {
     long millis = (System.nanoTime() - start) / 1_000_000;
-    long processors = (spent() - spent) / 1_000_000;
-    out.println(millis + " " + bytes + " " + mostResident() + " " + processors);
+    long cpus = (spent() - spent) / 1_000_000;
+    out.println(millis + " " + bytes + " " + mostResident() + " " + cpus);
     out.flush();
   }
 
-  /** Returns the processor time of this process in nanoseconds, including the compilers. */
+  /** Returns the CPU time of this process in nanoseconds, including the compilers. */
   private static long spent() {
     return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
         .getProcessCpuTime();

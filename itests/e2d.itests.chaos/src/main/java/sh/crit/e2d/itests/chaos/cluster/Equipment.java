@@ -8,7 +8,7 @@ import sh.crit.e2d.itests.harness.Access;
  * What the machines of a cluster have.
  *
  * @param megabytes the size of each disk
- * @param groups the control groups below which each machine gets its own; empty without root
+ * @param groups the cgroups below which each machine gets its own; empty without root
  * @param root how an operator gets into etcd
  * @param environment a command that goes before those of each appliance, and sets variables
  */

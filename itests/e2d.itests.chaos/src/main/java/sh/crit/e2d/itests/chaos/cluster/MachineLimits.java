@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.itests.harness.Trees;
 
 /**
- * The control groups of one machine. {@code itests/chaos} makes their parents, and removes all of
- * them however the run ends.
+ * The cgroups of one machine. {@code itests/chaos} makes their parents, and removes all of them
+ * however the run ends.
  */
 public final class MachineLimits {
   private static final String ENTER = "for g in %s; do echo $$ >$g/cgroup.procs; done; exec \"$@\"";
@@ -42,7 +42,7 @@ public final class MachineLimits {
     return !processes.isEmpty();
   }
 
-  /** Writes a file of a control group, such as {@code cpu.cfs_quota_us}. */
+  /** Writes a file of a cgroup, such as {@code cpu.cfs_quota_us}. */
   public void set(String file, Object value) {
     Trees.write(find(file), value.toString());
   }

@@ -33,7 +33,7 @@ public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> t
     STALLS_QUORUM,
     /** It takes so long that it is played only when it is named. */
     ON_REQUEST,
-    /** It needs control groups and loop devices. */
+    /** It needs cgroups and loop devices. */
     ROOT,
     NFT,
     LIBFAKETIME

@@ -82,7 +82,7 @@ public final class FaultCatalog {
           fault("crashes", SICKNESS, UnhealthyMachines::crashes),
           fault("killed-for-memory", SICKNESS, UnhealthyMachines::killedForMemory, ROOT),
           fault("little-memory", SICKNESS, UnhealthyMachines::littleMemory, ROOT),
-          fault("processor-limit", SICKNESS, UnhealthyMachines::processorLimit, ROOT),
+          fault("processor-limit", SICKNESS, UnhealthyMachines::cpuLimit, ROOT),
           fault("busy-neighbours", FIRST, UnhealthyMachines::busyNeighbours, ROOT),
           fault("wrong-clock", SICKNESS, UnhealthyMachines::wrongClock, LIBFAKETIME),
           fault("few-files", SICKNESS, UnhealthyMachines::fewFiles),

@@ -13,7 +13,7 @@ import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Waits;
 
-/** Machines that lack memory, processor time, files or the right time, and etcds that crash. */
+/** Machines that lack memory, CPU time, files or the right time, and etcds that crash. */
 public final class UnhealthyMachines {
   private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(2);
   private static final long HEADROOM_BYTES = 200_000_000;
@@ -93,7 +93,7 @@ public final class UnhealthyMachines {
     scene.atEnd(() -> victim.limits().set("memory.limit_in_bytes", -1));
   }
 
-  static void processorLimit(Scene scene) {
+  static void cpuLimit(Scene scene) {
     ChaosNode victim = starving(scene);
     victim.limits().set("cpu.cfs_quota_us", 3000);
     scene.atEnd(() -> victim.limits().set("cpu.cfs_quota_us", -1));

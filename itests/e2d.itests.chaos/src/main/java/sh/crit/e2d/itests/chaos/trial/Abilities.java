@@ -19,7 +19,7 @@ import sh.crit.e2d.itests.harness.Commands;
 /**
  * What this machine has at hand.
  *
- * @param groups the control groups that {@code itests/chaos} has made; empty without root
+ * @param groups the cgroups that {@code itests/chaos} has made; empty without root
  * @param etcds the newest program of each minor version
  * @param minio its program, if curl and openssl are there too
  * @param lacking what is missing for the faults with a trait

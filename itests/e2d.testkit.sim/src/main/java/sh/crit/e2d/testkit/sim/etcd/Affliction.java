@@ -8,7 +8,7 @@ public enum Affliction {
   SLOW_WHILE_LEADING,
   /** etcd still tells its status, but takes no part in Raft and does not finish a start. */
   STALLED_DISK,
-  /** etcd mostly waits for a processor. Only the vitals show this. */
+  /** etcd mostly waits for a CPU. Only the vitals show this. */
   LACKS_PROCESSOR,
   /** After its start, etcd is silent and busy. */
   LOADING,

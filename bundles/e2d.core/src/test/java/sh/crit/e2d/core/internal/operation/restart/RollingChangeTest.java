@@ -112,7 +112,7 @@ class RollingChangeTest {
         new Vitals(
             Vitals.Timers.DEFAULT,
             new Vitals.Disk(2, 9000, ""),
-            Vitals.Processor.NONE,
+            Vitals.Cpu.NONE,
             Vitals.Ram.NONE,
             Vitals.Progress.NONE,
             Vitals.Crashes.NONE,

@@ -11,7 +11,7 @@ import sh.crit.e2d.common.files.ScratchFile;
 
 /** The temporary files of one writer, which end together. */
 final class WorkFiles implements AutoCloseable {
-  /** The most that is read or written at once. It fits the processor's cache. */
+  /** The most that is read or written at once. It fits the CPU's cache. */
   static final int BUFFER = 128 << 10;
 
   private final ScratchFile.Disk disk;

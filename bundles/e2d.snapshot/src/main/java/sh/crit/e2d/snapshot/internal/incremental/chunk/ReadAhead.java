@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 public final class ReadAhead<T, R> implements AutoCloseable {
   private static final int MAX_OBJECTS = 32;
 
-  /** Beyond this the processors are the limit, and more threads would only take them from etcd. */
+  /** Beyond this the CPUs are the limit, and more threads would only take them from etcd. */
   private static final long MAX_BYTES = 32 << 20;
 
   /** So many are read at a time whatever their size. */

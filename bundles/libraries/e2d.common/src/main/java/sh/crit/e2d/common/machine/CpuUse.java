@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The scheduler's counters for the threads of a process at one moment. */
-public final class ProcessorUse {
+public final class CpuUse {
   private final Map<String, KernelFile> threads = new HashMap<>();
   private final ControlGroups.Throttling throttling;
 
   /**
    * The times between two moments, summed over the threads.
    *
-   * @param throttledNanos the part of the waiting that the limit of a control group explains
+   * @param throttledNanos the part of the waiting that the limit of a cgroup explains
    */
   public record Times(long ranNanos, long waitedNanos, long throttledNanos) {}
 
   /** Reads the counters of a process that is in these groups. */
-  public ProcessorUse(long pid, ControlGroups groups) {
+  public CpuUse(long pid, ControlGroups groups) {
     Path tasks = groups.proc().resolve(pid + "/task");
     String[] ids = tasks.toFile().list();
     for (String id : ids == null ? new String[0] : ids) {
@@ -32,7 +32,7 @@ public final class ProcessorUse {
   }
 
   /** The times since an earlier reading; empty if the kernel does not count them. */
-  public Optional<Times> since(ProcessorUse before) {
+  public Optional<Times> since(CpuUse before) {
     if (threads.isEmpty() || before.threads.isEmpty()) {
       return Optional.empty();
     }

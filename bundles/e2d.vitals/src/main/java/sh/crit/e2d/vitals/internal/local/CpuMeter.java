@@ -3,23 +3,23 @@ package sh.crit.e2d.vitals.internal.local;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import sh.crit.e2d.common.machine.ProcessorUse;
-import sh.crit.e2d.internal.cluster.Vitals.Processor;
+import sh.crit.e2d.common.machine.CpuUse;
+import sh.crit.e2d.internal.cluster.Vitals.Cpu;
 
-/** How long one process in one set of control groups waits for a processor. One thread. */
-final class ProcessorMeter {
+/** How long one process in one set of cgroups waits for a CPU. One thread. */
+final class CpuMeter {
   private static final long WINDOW_MILLIS = 4_000;
 
   /** Less waiting than this is not worth naming its cause. */
   private static final long NOTABLE_PERCENT = 25;
 
-  private record Sample(long millis, ProcessorUse use) {}
+  private record Sample(long millis, CpuUse use) {}
 
   private final List<Sample> samples = new ArrayList<>();
   private final SteadyFigure waiting = new SteadyFigure();
   private final SteadyFigure slowdown = new SteadyFigure();
 
-  Processor next(long now, ProcessorUse use) {
+  Cpu next(long now, CpuUse use) {
     samples.add(new Sample(now, use));
     while (samples.size() > 1 && now - samples.get(1).millis() >= WINDOW_MILLIS) {
       samples.remove(0);
@@ -28,14 +28,14 @@ final class ProcessorMeter {
     return use.since(samples.get(0).use())
         .filter(times -> millis >= WINDOW_MILLIS && times.ranNanos() > 0)
         .map(times -> figures(times, TimeUnit.MILLISECONDS.toNanos(millis)))
-        .orElse(Processor.NONE);
+        .orElse(Cpu.NONE);
   }
 
-  private Processor figures(ProcessorUse.Times times, long nanos) {
+  private Cpu figures(CpuUse.Times times, long nanos) {
     long waited = Math.min(nanos, times.waitedNanos());
     long percent = waiting.follow(100 * waited / nanos / 5 * 5, 10);
     long factor = Math.round(1 + (double) times.waitedNanos() / times.ranNanos());
-    return new Processor(
+    return new Cpu(
         percent,
         slowdown.follow(factor, Math.max(percent == 0 ? 2 : 1, factor / 3)),
         percent >= NOTABLE_PERCENT && times.throttledNanos() > waited / 2);
