@@ -484,7 +484,7 @@ public final class Keys {
               "Time between incremental backups. `0` disables them. Defaults to half of"
                   + " `interval` if that is `10s` or less.");
 
-  public static final Key<Duration> SNAPSHOT_DRILL_INTERVAL =
+  public static final Key<Duration> SNAPSHOT_TEST_RESTORE_INTERVAL =
       key("snapshot.drillInterval", "E2D_SNAPSHOT_DRILL_INTERVAL", Syntax.DURATION_OR_OFF)
           .byDefault("0")
           .property("drillIntervalMillis", Pid.SNAPSHOT)

@@ -92,7 +92,7 @@ public interface Snapshots {
    * @param id a backup, or {@code ID@REVISION} for a backup with later changes up to that revision;
    *     empty for the newest backup with all later changes
    */
-  Drill drill(String id, Consumer<String> progress) throws E2dException;
+  TestRestore testRestore(String id, Consumer<String> progress) throws E2dException;
 
   /**
    * Deletes the backups that retention does not keep.
@@ -224,7 +224,7 @@ public interface Snapshots {
    * @param millis how long it took
    * @param notes what was found out about the control plane files, one line each
    */
-  record Drill(
+  record TestRestore(
       BackupView backup,
       long revision,
       long keys,
@@ -232,7 +232,7 @@ public interface Snapshots {
       boolean compared,
       long millis,
       List<String> notes) {
-    public Drill {
+    public TestRestore {
       notes = List.copyOf(notes);
     }
   }

@@ -83,17 +83,17 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   /**
-   * @param drilled the time of the last restore test, and when the next backup is due
+   * @param testRestored the time of the last restore test, and when the next backup is due
    */
-  void remember(String drilled) {
+  void remember(String testRestored) {
     BackupView newest =
-        FakeStore.backup("b1", Instant.parse("2026-01-01T00:00:00Z"), 8, drilled, "damaged");
+        FakeStore.backup("b1", Instant.parse("2026-01-01T00:00:00Z"), 8, testRestored, "damaged");
     store.state =
         new Snapshots.State(
             "file:///b",
             newest,
             "",
-            drilled,
+            testRestored,
             words,
             "2025-12-31T00:00:00Z",
             "2026-01-02T00:00:00Z",

@@ -27,7 +27,7 @@ public final class FakeStore implements Snapshots {
 
   /** A verified backup of the cluster c1. */
   public static BackupView backup(
-      String id, Instant time, long revision, String drilled, String problem) {
+      String id, Instant time, long revision, String testRestored, String problem) {
     String made = time.toString();
     return new BackupView(
         id,
@@ -43,7 +43,7 @@ public final class FakeStore implements Snapshots {
         "c1",
         "3.5.30",
         made,
-        drilled,
+        testRestored,
         problem,
         "",
         false);
@@ -91,7 +91,7 @@ public final class FakeStore implements Snapshots {
   }
 
   @Override
-  public Drill drill(String id, Consumer<String> progress) {
+  public TestRestore testRestore(String id, Consumer<String> progress) {
     throw new UnsupportedOperationException();
   }
 

@@ -157,9 +157,9 @@ class KilledBackupIT {
   private void awaitRecorded() {
     await("the changes to be stored")
         .until(() -> {
-          Commands.Result drilled = node.ask("snapshot", "drill");
-          return drilled.exit() == 0
-              && drilled.json().get("revision").getAsLong() == Content.revision(node);
+          Commands.Result testRestored = node.ask("snapshot", "drill");
+          return testRestored.exit() == 0
+              && testRestored.json().get("revision").getAsLong() == Content.revision(node);
         });
   }
 

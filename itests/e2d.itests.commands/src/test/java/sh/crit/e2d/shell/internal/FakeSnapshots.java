@@ -152,10 +152,10 @@ public final class FakeSnapshots implements Snapshots {
   }
 
   @Override
-  public Drill drill(String id, Consumer<String> progress) throws E2dException {
+  public TestRestore testRestore(String id, Consumer<String> progress) throws E2dException {
     called("drill " + id);
     work(progress);
-    return new Drill(SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
+    return new TestRestore(SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
   }
 
   @Override

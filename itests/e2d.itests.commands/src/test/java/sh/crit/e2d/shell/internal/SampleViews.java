@@ -233,8 +233,9 @@ public final class SampleViews {
     return new OperationView(operation, true, "", List.of("beta is no member any more"));
   }
 
-  public static Snapshots.Drill drilled() {
-    return new Snapshots.Drill(FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
+  public static Snapshots.TestRestore testRestored() {
+    return new Snapshots.TestRestore(
+        FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
   }
 
   public static HealthChecksView health(boolean healthy) {

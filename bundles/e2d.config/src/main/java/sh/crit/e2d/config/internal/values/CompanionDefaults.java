@@ -36,7 +36,7 @@ final class CompanionDefaults {
   void offer() {
     offer(Keys.DATA_DIR, "/var/lib/e2d-companion");
     offer(Keys.SNAPSHOT_INTERVAL, "auto");
-    offer(Keys.SNAPSHOT_DRILL_INTERVAL, "24h");
+    offer(Keys.SNAPSHOT_TEST_RESTORE_INTERVAL, "24h");
     values.draft().scalar(Keys.COMPANION_OF).ifPresent(this::offerPlaces);
   }
 

@@ -57,9 +57,10 @@ public final class BackupNode implements CodedWarnings {
     writing = new WritingParts(store, cores);
     KnownStore known = store.known;
     ownership = store.hasCore() ? new FirstListing(writing.owner, known, timing) : writing.owner;
-    Path drills = settings.files().home().resolve("drill");
+    Path testRestores = settings.files().home().resolve("drill");
     tester =
-        new RestoreTester(store.fetcher, store.points, parts, store.controlPlane, drills, timing);
+        new RestoreTester(
+            store.fetcher, store.points, parts, store.controlPlane, testRestores, timing);
     service = new SnapshotService(known, writing.runner, store.tools(writing, tester), timing);
     offers =
         new BackupOffers(

@@ -24,7 +24,7 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * @param proof count and hash of the member's keys at the revision, if known
  * @param verified when it was last read back and found intact
  * @param problem why it was found damaged when it was last read, one line; or empty
- * @param drilled the last restore test
+ * @param testRestored the last restore test
  * @param damagedAfter where the changes after it end, if a command has found them damaged
  */
 public record Entry(
@@ -36,7 +36,7 @@ public record Entry(
     Optional<EtcdContent.Proof> proof,
     Optional<Instant> verified,
     String problem,
-    Optional<RestoreTest> drilled,
+    Optional<RestoreTest> testRestored,
     Agreement agreement,
     Optional<LastGood> damagedAfter) {
 
@@ -229,12 +229,22 @@ public record Entry(
 
   public Entry with(Agreement found) {
     return new Entry(
-        id, object, time, origin, report, proof, verified, problem, drilled, found, damagedAfter);
+        id,
+        object,
+        time,
+        origin,
+        report,
+        proof,
+        verified,
+        problem,
+        testRestored,
+        found,
+        damagedAfter);
   }
 
   public Entry withDamageAfter(Optional<LastGood> end) {
     return new Entry(
-        id, object, time, origin, report, proof, verified, problem, drilled, agreement, end);
+        id, object, time, origin, report, proof, verified, problem, testRestored, agreement, end);
   }
 
   /** Whether it may hold data that the majority contradicts. Reading it cannot disprove that. */
@@ -261,16 +271,16 @@ public record Entry(
   }
 
   public Entry verifiedAt(Instant when) {
-    return isContradicted() ? this : withChecks(Optional.of(when), "", drilled);
+    return isContradicted() ? this : withChecks(Optional.of(when), "", testRestored);
   }
 
   /** Marks it as damaged, and no longer as verified. */
   public Entry failed(String why) {
-    return isContradicted() ? this : withChecks(Optional.empty(), why, drilled);
+    return isContradicted() ? this : withChecks(Optional.empty(), why, testRestored);
   }
 
   /** Adds a restore test. One that passed also verifies the backup. */
-  public Entry drilledAs(RestoreTest trial) {
+  public Entry testRestoredAs(RestoreTest trial) {
     Entry tested = withChecks(verified, problem, Optional.of(trial));
     return trial.passed() ? tested.verifiedAt(trial.time()) : tested;
   }
@@ -278,7 +288,17 @@ public record Entry(
   private Entry withContent(
       String name, Origin from, Report content, Optional<EtcdContent.Proof> keys) {
     return new Entry(
-        id, name, time, from, content, keys, verified, problem, drilled, agreement, damagedAfter);
+        id,
+        name,
+        time,
+        from,
+        content,
+        keys,
+        verified,
+        problem,
+        testRestored,
+        agreement,
+        damagedAfter);
   }
 
   private Entry withChecks(Optional<Instant> intact, String why, Optional<RestoreTest> test) {

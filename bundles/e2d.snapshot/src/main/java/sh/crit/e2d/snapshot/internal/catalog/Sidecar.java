@@ -63,8 +63,8 @@ record Sidecar(Store store, BackupObjectNames names) {
       Proof proof,
       String verified,
       String problem,
-      Drill drilled,
-      FailedDrill drillFailed,
+      TestRestore drilled,
+      FailedTestRestore drillFailed,
       Compared comparison,
       LastGood damagedAfter) {}
 
@@ -74,11 +74,11 @@ record Sidecar(Store store, BackupObjectNames names) {
 
   private record Proof(long revision, long compactRevision, String hash, long keys) {}
 
-  private record Drill(
+  private record TestRestore(
       String time, long revision, long keys, String hash, boolean compared, long millis) {}
 
-  /** A field of its own, because every stored {@link Drill} is a success. */
-  private record FailedDrill(String time, String problem) {}
+  /** A field of its own, because every stored {@link TestRestore} is a success. */
+  private record FailedTestRestore(String time, String problem) {}
 
   /** The version of the schema, which is read first. */
   private record Version(int schema) {}
@@ -158,8 +158,12 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.proof().map(Sidecar::proof).orElse(null),
             entry.verified().map(Instant::toString).orElse(""),
             entry.problem(),
-            entry.drilled().filter(Entry.RestoreTest::passed).map(Sidecar::drill).orElse(null),
-            entry.drilled().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
+            entry
+                .testRestored()
+                .filter(Entry.RestoreTest::passed)
+                .map(Sidecar::testRestore)
+                .orElse(null),
+            entry.testRestored().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
             entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement()),
             lastGood(entry).orElse(null)));
   }
@@ -230,7 +234,7 @@ record Sidecar(Store store, BackupObjectNames names) {
         Optional.of(from.verified()).filter(time -> !time.isEmpty()).map(Instant::parse),
         from.problem(),
         Optional.ofNullable(from.drilled())
-            .map(Sidecar::drill)
+            .map(Sidecar::testRestore)
             .or(() -> Optional.ofNullable(from.drillFailed()).map(Sidecar::failed)),
         from.comparison() == null ? Entry.Agreement.NONE : agreement(from.comparison()),
         Optional.ofNullable(from.damagedAfter())
@@ -274,8 +278,8 @@ record Sidecar(Store store, BackupObjectNames names) {
         from.revision(), from.compactRevision(), HexId.parse(from.hash()), from.keys());
   }
 
-  private static Drill drill(Entry.RestoreTest from) {
-    return new Drill(
+  private static TestRestore testRestore(Entry.RestoreTest from) {
+    return new TestRestore(
         from.time().toString(),
         from.revision(),
         from.keys(),
@@ -284,7 +288,7 @@ record Sidecar(Store store, BackupObjectNames names) {
         from.millis());
   }
 
-  private static Entry.RestoreTest drill(Drill from) {
+  private static Entry.RestoreTest testRestore(TestRestore from) {
     return new Entry.RestoreTest(
         Instant.parse(from.time()),
         from.revision(),
@@ -295,11 +299,11 @@ record Sidecar(Store store, BackupObjectNames names) {
         "");
   }
 
-  private static FailedDrill failed(Entry.RestoreTest from) {
-    return new FailedDrill(from.time().toString(), from.failure());
+  private static FailedTestRestore failed(Entry.RestoreTest from) {
+    return new FailedTestRestore(from.time().toString(), from.failure());
   }
 
-  private static Entry.RestoreTest failed(FailedDrill from) {
+  private static Entry.RestoreTest failed(FailedTestRestore from) {
     return Entry.RestoreTest.failed(
         Instant.parse(from.time()), Objects.requireNonNull(from.problem()));
   }

@@ -159,15 +159,16 @@ public final class BackupText {
   }
 
   /** The result of a restore test. */
-  public static String drilled(Snapshots.Drill drilled, TextLayout screen) {
+  public static String testRestored(Snapshots.TestRestore testRestored, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
-    page.line(TextStyle.GOOD, "restore test passed in " + HumanText.millis(drilled.millis()));
-    page.field("revision", Long.toString(drilled.revision()));
-    page.field("keys", Long.toString(drilled.keys()));
-    page.field("hash", drilled.hash());
-    page.field("compared", drilled.compared() ? "revision, keys and hash" : "only the revision");
-    page.list("notes", TextStyle.PLAIN, drilled.notes());
-    add(page.gap(), drilled.backup());
+    page.line(TextStyle.GOOD, "restore test passed in " + HumanText.millis(testRestored.millis()));
+    page.field("revision", Long.toString(testRestored.revision()));
+    page.field("keys", Long.toString(testRestored.keys()));
+    page.field("hash", testRestored.hash());
+    page.field(
+        "compared", testRestored.compared() ? "revision, keys and hash" : "only the revision");
+    page.list("notes", TextStyle.PLAIN, testRestored.notes());
+    add(page.gap(), testRestored.backup());
     return page.text();
   }
 

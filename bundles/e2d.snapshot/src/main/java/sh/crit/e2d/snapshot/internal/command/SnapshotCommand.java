@@ -126,7 +126,7 @@ public final class SnapshotCommand implements Command {
       case "snapshot list" -> new CommandResult<>(list(progress), BackupText::all);
       case "snapshot status" -> status();
       case "snapshot drill" ->
-          new CommandResult<>(drill(snapshots, id, progress), BackupText::drilled);
+          new CommandResult<>(testRestore(snapshots, id, progress), BackupText::testRestored);
       case "snapshot export" -> export(call);
       case "snapshot rescue" ->
           new CommandResult<>(
@@ -198,10 +198,10 @@ public final class SnapshotCommand implements Command {
     return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
   }
 
-  private static Snapshots.Drill drill(Snapshots snapshots, String id, Consumer<String> progress)
-      throws E2dException {
+  private static Snapshots.TestRestore testRestore(
+      Snapshots snapshots, String id, Consumer<String> progress) throws E2dException {
     try {
-      return snapshots.drill(id, progress);
+      return snapshots.testRestore(id, progress);
     } catch (E2dException e) {
       throw Restore.askingForKeyFlag(e);
     }

@@ -24,7 +24,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * @param caKey PEM file of the CA's key
  * @param files the node's files, which include scratch files
  * @param clientUrl of the node's own etcd
- * @param drillInterval between restore tests
+ * @param testRestoreInterval between restore tests
  * @param deltaInterval between two writes of changes
  * @param auto whether stored changes bring the backups up to date, until a full backup pays
  * @param keepChanges for how long any revision can be restored; zero to keep changes only as long
@@ -40,7 +40,7 @@ public record BackupSettings(
     Optional<Path> caKey,
     NodeFiles files,
     String clientUrl,
-    Duration drillInterval,
+    Duration testRestoreInterval,
     RetentionPolicy retention,
     Duration deltaInterval,
     boolean auto,
@@ -73,7 +73,7 @@ public record BackupSettings(
       throw wrong("snapshot.encryption", "true", "needs caKey, the key for encryption");
     }
     Duration interval = interval("snapshot.interval", config.intervalMillis());
-    Duration drills = interval("snapshot drill interval", config.drillIntervalMillis());
+    Duration testRestores = interval("snapshot drill interval", config.drillIntervalMillis());
     Duration deltas = interval("snapshot.deltaInterval", config.deltaIntervalMillis());
     if (interval.isZero() && config.intervalAuto()) {
       throw wrong(
@@ -93,7 +93,7 @@ public record BackupSettings(
         caKey,
         files,
         config.clientUrl(),
-        drills,
+        testRestores,
         retention(config),
         deltas.isZero() && config.intervalAuto() ? AUTO_DELTA_INTERVAL : deltas,
         config.intervalAuto(),

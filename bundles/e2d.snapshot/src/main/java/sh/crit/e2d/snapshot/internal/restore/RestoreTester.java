@@ -57,19 +57,19 @@ public record RestoreTester(
    *
    * @param id a backup alone, or ID@REVISION; empty for the newest and all changes after it
    */
-  public synchronized Snapshots.Drill drill(Catalog catalog, String id, Consumer<String> lines)
-      throws E2dException {
+  public synchronized Snapshots.TestRestore testRestore(
+      Catalog catalog, String id, Consumer<String> lines) throws E2dException {
     RestoreMeter progress = RestoreMeter.ofTest(lines, () -> clock.elapsed().toNanos());
     RestoreForecast forecast = RestoreForecast.follow(catalog, progress);
     Listing listing = catalog.confirmedListing();
     try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
       Point point = points.find(catalog, listing, id);
       hold.keepOnly(BackupsInUse.ids(point));
-      return drill(catalog, point, id.isEmpty(), forecast, progress);
+      return testRestore(catalog, point, id.isEmpty(), forecast, progress);
     }
   }
 
-  private Snapshots.Drill drill(
+  private Snapshots.TestRestore testRestore(
       Catalog catalog, Point point, boolean newest, RestoreForecast forecast, RestoreMeter progress)
       throws E2dException {
     Entry backup = point.chain().base();
@@ -91,9 +91,9 @@ public record RestoreTester(
       Entry.RestoreTest test =
           new Entry.RestoreTest(
               end, found.revision(), found.keys(), found.hash(), base.compared(), millis, "");
-      Entry good = catalog.recordGood(base.backup(), entry -> entry.drilledAs(test), progress);
+      Entry good = catalog.recordGood(base.backup(), entry -> entry.testRestoredAs(test), progress);
       recordPace(catalog, backup, forecast.size(point), progress);
-      return new Snapshots.Drill(
+      return new Snapshots.TestRestore(
           Views.of(catalog.store(), good),
           found.revision(),
           found.keys(),
@@ -110,7 +110,7 @@ public record RestoreTester(
   private void recordIfDamaged(Catalog catalog, Entry backup, E2dException e) {
     if (e.code() == ErrorCode.SNAPSHOT_DAMAGED && !backup.isForeign()) {
       Entry.RestoreTest failed = Entry.RestoreTest.failed(clock.instant(), e.getMessage());
-      catalog.recordDamage(backup, entry -> entry.drilledAs(failed));
+      catalog.recordDamage(backup, entry -> entry.testRestoredAs(failed));
     }
   }
 

@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.snapshot.RescueView;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
-import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
+import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -179,17 +179,17 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
-  public Drill drill(String id, Consumer<String> progress) throws E2dException {
+  public TestRestore testRestore(String id, Consumer<String> progress) throws E2dException {
     requireOwn(id, Wanted.STATE);
-    Drill passed = test(id, progress);
+    TestRestore passed = test(id, progress);
     tools.others().told(passed.backup(), progress);
     return passed;
   }
 
   /** Tests the newest state of this cluster, also if it only shares the store. */
-  void drillOwn(Consumer<String> progress) throws E2dException {
+  void testRestoreOwn(Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
-      drill(tools.others().ownState(catalog), progress);
+      testRestore(tools.others().ownState(catalog), progress);
     }
   }
 
@@ -207,12 +207,12 @@ public final class SnapshotService implements Snapshots {
     return copied.isPresent() && copied.get().provides(id) ? copied.get().source() : known;
   }
 
-  private Drill test(String id, Consumer<String> progress) throws E2dException {
+  private TestRestore test(String id, Consumer<String> progress) throws E2dException {
     return status.reported(
         Topic.DRILL,
         () -> {
           try (Catalog catalog = known.open()) {
-            return tools.tester().drill(catalog, id, progress);
+            return tools.tester().testRestore(catalog, id, progress);
           } catch (E2dException e) {
             throw damage.afterTest(e, id.isEmpty(), progress);
           }

@@ -36,7 +36,7 @@ public record StoreRounds(
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-  private static final Duration BEFORE_FIRST_DRILL = Duration.ofMinutes(5);
+  private static final Duration BEFORE_FIRST_TEST_RESTORE = Duration.ofMinutes(5);
 
   public void start(Consumer<Job> schedule) {
     pollSoon();
@@ -48,11 +48,17 @@ public record StoreRounds(
             () -> true,
             this::checkStore,
             t -> {}));
-    Duration interval = settings.drillInterval();
+    Duration interval = settings.testRestoreInterval();
     if (!interval.isZero()) {
-      Schedule.Work drill = this::drillUnlessDone;
+      Schedule.Work testRestore = this::testRestoreUnlessDone;
       schedule.accept(
-          new Job("restore test", interval, BEFORE_FIRST_DRILL, scheduler::leads, drill, t -> {}));
+          new Job(
+              "restore test",
+              interval,
+              BEFORE_FIRST_TEST_RESTORE,
+              scheduler::leads,
+              testRestore,
+              t -> {}));
     }
   }
 
@@ -111,8 +117,8 @@ public record StoreRounds(
   }
 
   /** Starts a restore test, unless another node has made one recently. */
-  private void drillUnlessDone() throws E2dException {
-    Duration half = settings.drillInterval().dividedBy(2);
+  private void testRestoreUnlessDone() throws E2dException {
+    Duration half = settings.testRestoreInterval().dividedBy(2);
     Instant longAgo = timing.instant().minus(half);
     // A time in the future comes from a clock that was wrong.
     Instant soon = timing.instant().plus(half);
@@ -122,9 +128,9 @@ public record StoreRounds(
             .filter(backup -> backup.clusterId().equals(cluster))
             .filter(backup -> !backup.drilled().isEmpty())
             .map(backup -> Instant.parse(backup.drilled()))
-            .anyMatch(drilled -> drilled.isAfter(longAgo) && drilled.isBefore(soon));
+            .anyMatch(testRestored -> testRestored.isAfter(longAgo) && testRestored.isBefore(soon));
     if (!done) {
-      service.drillOwn(line -> LOG.debug("restore test: {}", line));
+      service.testRestoreOwn(line -> LOG.debug("restore test: {}", line));
     }
   }
 }

@@ -50,7 +50,7 @@ public final class Views {
         origin.etcdVersion(),
         entry.verified().map(Instant::toString).orElse(""),
         entry
-            .drilled()
+            .testRestored()
             .filter(test -> test.passed() && !entry.isContradicted())
             .map(d -> d.time().toString())
             .orElse(""),
@@ -61,7 +61,7 @@ public final class Views {
 
   private static String problem(Entry entry) {
     return entry
-        .drilled()
+        .testRestored()
         .filter(test -> !test.passed())
         .map(test -> BackupProblems.TEST_FAILED + test.failure())
         .filter(failure -> entry.problem().isEmpty() || failure.endsWith(entry.problem()))

@@ -65,7 +65,7 @@ class BackupSettingsTest {
             BackupFormat.Family.OWN, false, new CompressionSettings(Compression.GZIP, 1)),
         settings.form());
     assertEquals(Optional.empty(), settings.caKey());
-    assertEquals(Duration.ZERO, settings.drillInterval());
+    assertEquals(Duration.ZERO, settings.testRestoreInterval());
     assertEquals(Bench.DEFAULT_RETENTION, settings.retention());
   }
 

@@ -115,8 +115,8 @@ class ControlPlaneBackupsTest {
     return Files.readString(Path.of(view.directory(), "files", FakeControlPlanes.KEYS));
   }
 
-  private List<String> drill() throws E2dException {
-    return node.service().drill("", line -> {}).notes();
+  private List<String> testRestore() throws E2dException {
+    return node.service().testRestore("", line -> {}).notes();
   }
 
   private static void assertMentions(String words, Object text) {
@@ -154,7 +154,7 @@ class ControlPlaneBackupsTest {
   @Test
   void aStartedNodeSavesAndRunsTheScheduledTest() throws Exception {
     stop();
-    bench.drillInterval = Duration.ofDays(1);
+    bench.testRestoreInterval = Duration.ofDays(1);
     node = bench.node();
     node.controlPlane().bind(planes);
     node.start();
@@ -186,7 +186,7 @@ class ControlPlaneBackupsTest {
           throw new CancellationException();
         };
     try {
-      assertEquals(ErrorCode.CANCELLED, assertThrows(E2dException.class, this::drill).code());
+      assertEquals(ErrorCode.CANCELLED, assertThrows(E2dException.class, this::testRestore).code());
     } finally {
       Thread.interrupted();
     }
@@ -257,7 +257,7 @@ class ControlPlaneBackupsTest {
     planes.needed = "key2";
     bench.backup(node, 10);
     assertEquals("n2", export("").node());
-    assertMentions("that n2 saved", drill().get(0));
+    assertMentions("that n2 saved", testRestore().get(0));
   }
 
   @Test
@@ -265,14 +265,14 @@ class ControlPlaneBackupsTest {
     planes.needed = "key2";
     bench.backup(node, 10);
     List<BackupView> before = node.service().list();
-    assertMentions("key2 is missing", assertThrows(E2dException.class, this::drill));
+    assertMentions("key2 is missing", assertThrows(E2dException.class, this::testRestore));
     planes.files.clear();
     pass(1);
     ControlPlaneView view = export("");
     assertMentions("key2 is missing", view.problems());
     assertEquals("key1", keys(view));
     planes.unreadable = true;
-    assertMentions("unknown page", assertThrows(E2dException.class, this::drill));
+    assertMentions("unknown page", assertThrows(E2dException.class, this::testRestore));
     assertEquals("key1", keys(export("")));
     assertEquals(before, node.service().list());
   }
@@ -281,7 +281,7 @@ class ControlPlaneBackupsTest {
   void aReplacedVersionServesAnExportButNoTest() throws Exception {
     setKeys("key2");
     bench.backup(node, 10);
-    assertMentions("key1 is missing", assertThrows(E2dException.class, this::drill));
+    assertMentions("key1 is missing", assertThrows(E2dException.class, this::testRestore));
     assertEquals(List.of(), export("").problems());
   }
 
@@ -307,10 +307,10 @@ class ControlPlaneBackupsTest {
     planes.kubernetes = false;
     node = start(bench, planes);
     bench.backup(node, 10);
-    assertEquals(List.of(), drill());
+    assertEquals(List.of(), testRestore());
     assertEquals("", node.service().controlPlaneState());
     planes.kubernetes = true;
-    assertMentions("companion.saveFiles", drill());
+    assertMentions("companion.saveFiles", testRestore());
     bench.etcd.keys.put("/registry/namespaces/kube-system", "");
     node = start(bench, planes);
     assertMentions("companion.saveFiles", node.service().controlPlaneState());
@@ -347,6 +347,6 @@ class ControlPlaneBackupsTest {
   void warnsOfAKeyThatWasRemovedAfterTheLastWrite() throws Exception {
     bench.backup(node, 10);
     setKeys("key2");
-    assertMentions("key1 is missing", drill());
+    assertMentions("key1 is missing", testRestore());
   }
 }

@@ -373,12 +373,12 @@ class EveryStepTest {
     Set<String> formers = ids(world);
     long reached = world.etcd.revision;
     Soundness sound = new Soundness(world, World.URL);
-    for (boolean drill : new boolean[] {false, true}) {
+    for (boolean testRestore : new boolean[] {false, true}) {
       new Sweep(
               world,
               () -> {
-                if (drill) {
-                  world.node().service().drill("", line -> {});
+                if (testRestore) {
+                  world.node().service().testRestore("", line -> {});
                 } else {
                   world.node().service().verify("", line -> {});
                 }

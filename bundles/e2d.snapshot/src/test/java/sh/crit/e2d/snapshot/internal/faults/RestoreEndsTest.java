@@ -90,7 +90,7 @@ class RestoreEndsTest {
 
     assertEquals(between, node.offers().newest().orElseThrow().id());
     assertEquals(Optional.of(all), restore(), failure);
-    assertEquals(all.revision(), node.service().drill("", line -> {}).revision());
+    assertEquals(all.revision(), node.service().testRestore("", line -> {}).revision());
     node.service().unpack("", null, dir.resolve("to"), line -> {});
   }
 

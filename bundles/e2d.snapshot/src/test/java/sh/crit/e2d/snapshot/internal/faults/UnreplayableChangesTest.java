@@ -50,7 +50,7 @@ class UnreplayableChangesTest {
     base = world.backup().id();
     world.record(2);
     node = world.node();
-    assertFalse(node.service().drill("", line -> {}).backup().drilled().isEmpty());
+    assertFalse(node.service().testRestore("", line -> {}).backup().drilled().isEmpty());
     world.change();
     works = world.etcd.revision;
     world.etcd.set("never written", null);
@@ -205,7 +205,7 @@ class UnreplayableChangesTest {
     assertEquals(ErrorCode.SNAPSHOT_DAMAGED, failedRestore(node.offers()).code());
     world.timing.pass(Duration.ofMinutes(1));
 
-    assertThrows(E2dException.class, () -> node.service().drill("", line -> {}));
+    assertThrows(E2dException.class, () -> node.service().testRestore("", line -> {}));
 
     assertEquals(1, node.warnings().stream().filter(w -> w.contains("test failed")).count());
     BackupView failed = world.list().get(1);
@@ -215,7 +215,7 @@ class UnreplayableChangesTest {
     assertFalse(failed.verified().isEmpty(), "the backup itself is intact");
     String newest = node.offers().newest().orElseThrow().id();
     assertEquals(world.etcd.at(world.etcd.revision), world.fetched(node, newest));
-    assertEquals(world.etcd.revision, node.service().drill("", line -> {}).revision());
+    assertEquals(world.etcd.revision, node.service().testRestore("", line -> {}).revision());
     assertTrue(node.warnings().toString().contains("a restore test failed"));
   }
 
@@ -224,7 +224,7 @@ class UnreplayableChangesTest {
     world.store.objects.keySet().removeIf(name -> name.contains("/00000001-"));
     BackupNode testing = world.node();
 
-    assertThrows(E2dException.class, () -> testing.service().drill("", line -> {}));
+    assertThrows(E2dException.class, () -> testing.service().testRestore("", line -> {}));
 
     assertEquals(1, testing.warnings().size(), testing.warnings().toString());
   }
@@ -236,6 +236,6 @@ class UnreplayableChangesTest {
 
     assertEquals(base, restoring.offers().newest().orElseThrow().id());
     assertTrue(restoring.warnings().toString().contains("cannot be restored"));
-    assertThrows(E2dException.class, () -> restoring.service().drill("", line -> {}));
+    assertThrows(E2dException.class, () -> restoring.service().testRestore("", line -> {}));
   }
 }

@@ -70,7 +70,7 @@ class NewerVersionTest {
             () -> node.offers().probe(second.id(), to),
             () -> node.offers().fetch(second.id(), to),
             () -> node.service().verify(second.id(), line -> {}),
-            () -> node.service().drill("", line -> {}),
+            () -> node.service().testRestore("", line -> {}),
             () -> node.service().copy("", dir.resolve("copy").toUri().toString(), line -> {}));
 
     for (Executable use : uses) {

@@ -57,7 +57,7 @@ class QuickRestoreTest {
 
     assertArrayEquals(bench.restore.databases.get(0), bench.restore.databases.get(1));
     assertArrayEquals(bench.restore.databases.get(0), Files.readAllBytes(dir.resolve("fetched")));
-    assertAltered(() -> bench.node().service().drill(made.id(), line -> {}));
+    assertAltered(() -> bench.node().service().testRestore(made.id(), line -> {}));
     assertAltered(() -> bench.node().service().verify(made.id(), line -> {}));
   }
 

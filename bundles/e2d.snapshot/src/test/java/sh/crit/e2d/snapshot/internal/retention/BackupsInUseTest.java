@@ -60,7 +60,7 @@ class BackupsInUseTest {
     switch (command) {
       case "restore" -> other.service().unpack(oldest, null, to, progress);
       case "copy" -> other.service().copy(oldest, to.toUri().toString(), progress);
-      default -> other.service().drill(oldest, progress);
+      default -> other.service().testRestore(oldest, progress);
     }
   }
 

@@ -184,6 +184,6 @@ class SharedDiskTest {
     assertRefused(() -> node.service().copy("", to.toUri().toString(), line -> {}));
     assertRefused(() -> node.service().export("", "", to, line -> {}));
     assertRefused(() -> node.service().unpack("", null, to, line -> {}));
-    assertRefused(() -> node.service().drill("", line -> {}));
+    assertRefused(() -> node.service().testRestore("", line -> {}));
   }
 }

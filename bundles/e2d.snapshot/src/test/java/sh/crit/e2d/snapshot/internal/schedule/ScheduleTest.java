@@ -259,15 +259,15 @@ class ScheduleTest {
   @Test
   void restoreTestsAreMadeWhereTheyAreConfigured() throws Exception {
     Bench bench = new Bench(dir);
-    bench.drillInterval = Duration.ofDays(1);
+    bench.testRestoreInterval = Duration.ofDays(1);
     bench.node().start();
     bench.timing.pass(Duration.ofMinutes(7));
     assertEquals(1, bench.restore.databases.size());
-    String drilled = list(bench).get(0).drilled();
-    assertFalse(drilled.isEmpty());
+    String testRestored = list(bench).get(0).drilled();
+    assertFalse(testRestored.isEmpty());
 
     Bench second = new Bench(dir, bench.timing);
-    second.drillInterval = Duration.ofDays(1);
+    second.testRestoreInterval = Duration.ofDays(1);
     second.node().start();
     second.timing.pass(Duration.ofHours(1));
     assertEquals(0, second.restore.databases.size(), "the other one has done it");

@@ -246,12 +246,12 @@ class ContradictedBackupsTest {
   @Test
   void aMarkedBackupIsNeitherHealthyNorTested() throws Exception {
     uncompared(8);
-    node.service().drill("", line -> {});
+    node.service().testRestore("", line -> {});
     contradict(1);
     assertEquals("", node.service().list().get(0).drilled());
     assertTrue(node.service().state().problem().contains("may hold wrong data"));
     E2dException failure =
-        assertThrows(E2dException.class, () -> node.service().drill("", line -> {}));
+        assertThrows(E2dException.class, () -> node.service().testRestore("", line -> {}));
     assertTrue(failure.getMessage().contains("but may hold wrong data"), failure.getMessage());
     members.found = false;
     backup(9);

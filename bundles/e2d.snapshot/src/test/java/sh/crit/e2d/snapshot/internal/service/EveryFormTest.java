@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.snapshot.BackupView;
-import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
+import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -88,14 +88,14 @@ class EveryFormTest {
             dir.resolve("data-" + name));
     BackupView made = node.service().make(false, line -> {});
 
-    Drill drill = node.service().drill("", line -> {});
+    TestRestore testRestore = node.service().testRestore("", line -> {});
 
     assertEquals(compression.name().toLowerCase(java.util.Locale.ROOT), made.compression());
     assertEquals(encrypted ? "sealed" : "none", made.encryption());
-    assertEquals(made.id(), drill.backup().id());
-    assertEquals(parts.status(etcd.endpoint, Duration.ZERO).revision(), drill.revision());
-    assertEquals(KEYS - 1, drill.keys());
-    assertTrue(drill.compared(), "the restored etcd has the hash of the member");
+    assertEquals(made.id(), testRestore.backup().id());
+    assertEquals(parts.status(etcd.endpoint, Duration.ZERO).revision(), testRestore.revision());
+    assertEquals(KEYS - 1, testRestore.keys());
+    assertTrue(testRestore.compared(), "the restored etcd has the hash of the member");
   }
 
   private String folder(String store) {

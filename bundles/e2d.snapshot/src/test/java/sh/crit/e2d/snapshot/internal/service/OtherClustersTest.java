@@ -39,7 +39,7 @@ class OtherClustersTest {
             .formatted(own, theirs);
 
     assertRefused(words, () -> copy(""));
-    assertRefused(words, () -> service.drill("", lines::add));
+    assertRefused(words, () -> service.testRestore("", lines::add));
     assertRefused(words, () -> service.unpack("", null, dir.resolve("to"), lines::add));
     assertEquals("", service.state().problem());
   }
@@ -60,7 +60,7 @@ class OtherClustersTest {
   @Test
   void theRegularRestoreTestTakesTheOwnBackup() throws Exception {
     String own = bench.backup(bench.node(), 7).id();
-    service.drillOwn(lines::add);
+    service.testRestoreOwn(lines::add);
     assertEquals(
         List.of(own),
         service.list().stream().filter(b -> !b.drilled().isEmpty()).map(BackupView::id).toList());

@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.BackupView;
-import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
+import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
@@ -91,7 +91,7 @@ class RealBackupTest {
 
   /** The member's hash at the backup's revision equals that of the restored etcd. */
   @Test
-  void aDrillOfARealBackupComparesAndSucceeds() throws Exception {
+  void aTestRestoreOfARealBackupComparesAndSucceeds() throws Exception {
     try (CtlEtcd etcd = new CtlEtcd(dir.resolve("etcd"), dir, true)) {
       RealParts parts = new RealParts(etcd, dir);
       for (int i = 0; i < 20; i++) {
@@ -111,10 +111,10 @@ class RealBackupTest {
         BackupView made = node.service().make(false, line -> {});
         etcd.ctl("put", "later", "than the backup " + name);
 
-        Drill drill = node.service().drill("", line -> {});
+        TestRestore testRestore = node.service().testRestore("", line -> {});
 
-        assertEquals(made.revision(), drill.revision());
-        assertEquals(made.id(), drill.backup().id());
+        assertEquals(made.revision(), testRestore.revision());
+        assertEquals(made.id(), testRestore.backup().id());
         String sidecar =
             Files.readString(
                 dir.resolve(name).resolve("etcd.snapshot.history/" + made.id() + ".json"));

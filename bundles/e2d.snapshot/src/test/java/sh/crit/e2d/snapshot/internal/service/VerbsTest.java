@@ -23,7 +23,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.snapshot.BackupView;
-import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
+import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
@@ -143,13 +143,13 @@ class VerbsTest {
   void aRestoreTestComparesAndIsRecorded() throws Exception {
     Bench bench = new Bench(dir);
     BackupView made = bench.backup(bench.node(), 7);
-    Drill drill = bench.node().service().drill("", line -> {});
+    TestRestore testRestore = bench.node().service().testRestore("", line -> {});
 
-    assertEquals(made.id(), drill.backup().id());
-    assertEquals(7, drill.revision());
-    assertEquals(7, drill.keys());
-    assertTrue(drill.compared());
-    assertEquals(bench.timing.instant().toString(), drill.backup().drilled());
+    assertEquals(made.id(), testRestore.backup().id());
+    assertEquals(7, testRestore.revision());
+    assertEquals(7, testRestore.keys());
+    assertTrue(testRestore.compared());
+    assertEquals(bench.timing.instant().toString(), testRestore.backup().drilled());
     assertArrayEquals(bench.etcd.snapshotBytes(), bench.restore.databases.get(0));
     assertEquals(0, bench.restore.running);
     assertTrue(Files.notExists(bench.scratch.resolve("e2d/drill")));
@@ -163,17 +163,17 @@ class VerbsTest {
     String id = bench.backup(bench.node(), 7).id();
     bench.etcd.clusterId = 0xc9;
     E2dException hash =
-        assertThrows(E2dException.class, () -> bench.node().service().drill(id, line -> {}));
+        assertThrows(E2dException.class, () -> bench.node().service().testRestore(id, line -> {}));
     bench.etcd.clusterId = 0xc1;
     bench.etcd.revision = 6;
     E2dException revision =
-        assertThrows(E2dException.class, () -> bench.node().service().drill("", line -> {}));
+        assertThrows(E2dException.class, () -> bench.node().service().testRestore("", line -> {}));
     bench.etcd.revision = 8;
     bench.etcd.compactRevision = 5;
-    Drill compacted = bench.node().service().drill("", line -> {});
+    TestRestore compacted = bench.node().service().testRestore("", line -> {});
     bench.restore.fails = true;
     E2dException tool =
-        assertThrows(E2dException.class, () -> bench.node().service().drill("", line -> {}));
+        assertThrows(E2dException.class, () -> bench.node().service().testRestore("", line -> {}));
 
     assertTrue(hash.getMessage().contains("7 keys with hash"), hash.getMessage());
     assertTrue(revision.getMessage().endsWith("revision 6 instead of revision 7"));
@@ -191,9 +191,9 @@ class VerbsTest {
     BackupNode node = bench.node();
 
     assertEquals(8 * 4096, node.service().verify("", line -> {}).size());
-    Drill drill = node.service().drill("newest", line -> {});
-    assertEquals(7, drill.revision());
-    assertFalse(drill.compared(), "with nothing but itself");
+    TestRestore testRestore = node.service().testRestore("newest", line -> {});
+    assertEquals(7, testRestore.revision());
+    assertFalse(testRestore.compared(), "with nothing but itself");
     List<String> told = new ArrayList<>();
     assertEquals("newest", node.service().unpack("", null, dir.resolve("d"), told::add).id());
     assertTrue(told.contains("backup newest has no etcd hash, so its integrity cannot be checked"));
@@ -360,7 +360,7 @@ class VerbsTest {
     BackupView made = bench.backup(bench.node(), 7);
     bench.etcd.proves = true;
 
-    bench.node().service().drill(made.id(), line -> {});
+    bench.node().service().testRestore(made.id(), line -> {});
 
     String sidecar = Files.readString(bench.history(made.id(), ".json"));
     assertTrue(sidecar.contains("\"compared\": false"), sidecar);

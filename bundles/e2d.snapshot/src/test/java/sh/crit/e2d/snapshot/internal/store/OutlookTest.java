@@ -50,7 +50,7 @@ class OutlookTest {
   @Test
   void aRestoreTestOutlivesItsBackupAndIsKnownToOtherNodes() throws Exception {
     assertEquals("", outlook(node).restorable().orElseThrow().testTime());
-    String tested = node.service().drill("", line -> {}).backup().drilled();
+    String tested = node.service().testRestore("", line -> {}).backup().drilled();
     bench.backup(node, 8);
     Files.delete(bench.history(made.id(), ".json"));
 

@@ -53,12 +53,12 @@ class ReadOnlyStoreTest {
   }
 
   @Test
-  void aGoodBackupIsDrilled() throws Exception {
+  void aGoodBackupIsTestRestored() throws Exception {
     BackupNode node = bench.node();
 
-    BackupView drilled = node.service().drill("", told::add).backup();
+    BackupView testRestored = node.service().testRestore("", told::add).backup();
 
-    assertEquals(bench.timing.instant().toString(), drilled.drilled());
+    assertEquals(bench.timing.instant().toString(), testRestored.drilled());
     assertReportedOnce();
     assertEquals(List.of(), node.warnings());
   }
@@ -70,14 +70,14 @@ class ReadOnlyStoreTest {
     bytes[bytes.length / 2] ^= 1;
     Files.write(file, bytes);
 
-    for (boolean drill : new boolean[] {false, true}) {
+    for (boolean testRestore : new boolean[] {false, true}) {
       SnapshotService service = bench.node().service();
       E2dException thrown =
           assertThrows(
               E2dException.class,
               () -> {
-                if (drill) {
-                  service.drill("", told::add);
+                if (testRestore) {
+                  service.testRestore("", told::add);
                 } else {
                   service.verify("", told::add);
                 }

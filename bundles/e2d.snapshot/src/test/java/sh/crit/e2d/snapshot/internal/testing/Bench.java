@@ -53,7 +53,7 @@ public final class Bench {
   public Optional<Path> caKey = SampleSnapshots.KEY;
   public RetentionPolicy retention = DEFAULT_RETENTION;
   public Duration interval = Duration.ofMinutes(5);
-  public Duration drillInterval = Duration.ZERO;
+  public Duration testRestoreInterval = Duration.ZERO;
   public Duration deltaInterval = Duration.ZERO;
   public Optional<String> restoreFrom = Optional.empty();
   public String name = "n1";
@@ -118,7 +118,7 @@ public final class Bench {
         caKey,
         new NodeFiles(scratch),
         FakeEtcd.ENDPOINT,
-        drillInterval,
+        testRestoreInterval,
         retention,
         deltaInterval,
         false,

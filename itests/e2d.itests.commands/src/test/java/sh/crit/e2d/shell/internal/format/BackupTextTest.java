@@ -153,7 +153,7 @@ class BackupTextTest {
 
         """
             + ABOUT_SEALED,
-        BackupText.drilled(SampleViews.drilled(), TextLayout.PLAIN));
+        BackupText.testRestored(SampleViews.testRestored(), TextLayout.PLAIN));
   }
 
   @Test

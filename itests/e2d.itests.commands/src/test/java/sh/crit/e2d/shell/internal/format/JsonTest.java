@@ -78,7 +78,7 @@ class JsonTest {
   @Test
   void formatsBackups() throws IOException {
     assertEquals(golden("backups.json"), Json.of(List.of(SEALED, OLD)) + "\n");
-    assertEquals(golden("drill.json"), Json.of(SampleViews.drilled()) + "\n");
+    assertEquals(golden("drill.json"), Json.of(SampleViews.testRestored()) + "\n");
     assertEquals(
         golden("snapshot-status.json"),
         Json.of(BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK, "")) + "\n");

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.snapshot.BackupView;
-import sh.crit.e2d.internal.snapshot.Snapshots.Drill;
+import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
 
 /** A restore test restores the newest backup and the changes after it, like a real restore. */
 @Tag("long")
-class DeltaDrillTest {
+class DeltaTestRestoreTest {
   private static final int CHANGES = 4;
 
   @TempDir Path dir;
@@ -46,21 +46,21 @@ class DeltaDrillTest {
     bench.close();
   }
 
-  private Drill drill(String id) throws E2dException {
-    Drill drill = bench.node().service().drill(id, line -> {});
+  private TestRestore testRestore(String id) throws E2dException {
+    TestRestore testRestore = bench.node().service().testRestore(id, line -> {});
     assertTrue(Files.notExists(dir.resolve("node/e2d/drill")), "nothing is left behind");
-    assertEquals(base, drill.backup().id());
-    return drill;
+    assertEquals(base, testRestore.backup().id());
+    return testRestore;
   }
 
   @Test
   void theNewestBackupIsTestedWithTheChangesAfterIt() throws Exception {
-    Drill whole = drill("");
+    TestRestore whole = testRestore("");
 
     assertEquals(revisions[CHANGES - 1], whole.revision());
     assertEquals(1 + CHANGES, whole.keys());
-    assertEquals(revisions[1], drill(base + "@" + revisions[1]).revision());
-    assertTrue(drill(base).revision() < revisions[0], "the backup alone");
+    assertEquals(revisions[1], testRestore(base + "@" + revisions[1]).revision());
+    assertTrue(testRestore(base).revision() < revisions[0], "the backup alone");
   }
 
   @Test
@@ -70,7 +70,7 @@ class DeltaDrillTest {
     bytes[bytes.length / 2] ^= 1;
     Files.write(chunk, bytes);
 
-    E2dException thrown = assertThrows(E2dException.class, () -> drill(""));
+    E2dException thrown = assertThrows(E2dException.class, () -> testRestore(""));
 
     assertEquals(ErrorCode.SNAPSHOT_DAMAGED, thrown.code());
     assertTrue(
