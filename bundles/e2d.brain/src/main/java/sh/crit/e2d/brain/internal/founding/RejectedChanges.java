@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
  * until then it announces its store as unknown.
  *
  * <p>Changes count as rejected if one does not fit the version or the creation revision of its key,
- * or if a scratch etcd has failed three times. A scratch etcd or etcdutl fails when it has done no
- * work for five to ten minutes.
+ * or if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has done
+ * no work for five to ten minutes.
  */
 public final class RejectedChanges {
   private RejectedChanges() {}

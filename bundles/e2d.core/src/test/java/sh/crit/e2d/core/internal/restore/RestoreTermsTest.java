@@ -354,7 +354,7 @@ class RestoreTermsTest {
     public void adopt(Path prepared) {}
 
     @Override
-    public Scratch scratch(Path database, boolean hashed, Path workDir) {
+    public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) {
       throw new AssertionError("nothing is tried here");
     }
   }

@@ -378,7 +378,7 @@ class StoreRestorerTest {
     }
 
     @Override
-    public Scratch scratch(Path database, boolean hashed, Path workDir) {
+    public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) {
       throw new AssertionError("nothing is tried here");
     }
   }

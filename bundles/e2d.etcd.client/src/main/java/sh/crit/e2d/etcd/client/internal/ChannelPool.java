@@ -65,7 +65,7 @@ public final class ChannelPool implements AutoCloseable {
 
   private volatile boolean closed;
 
-  /** What a URL stands for. That changes when a private port or a scratch etcd comes or goes. */
+  /** What a URL stands for. That changes when a private port or a temporary etcd comes or goes. */
   private record Route(String url, String target, PemFiles pem) {}
 
   private record Idle(Route route, MemberClient client) {}

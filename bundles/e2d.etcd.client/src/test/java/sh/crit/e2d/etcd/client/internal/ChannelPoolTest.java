@@ -352,17 +352,17 @@ class ChannelPoolTest {
   }
 
   @Test
-  void theClientOfAScratchEtcdIsRemovedWithIt() throws Exception {
-    String scratch = "http://127.0.0.1:" + server.getPort();
-    OwnEtcds.add(scratch, new PemFiles("unused without TLS", "", ""));
-    MemberClient toScratch = used(scratch);
+  void theClientOfATemporaryEtcdIsRemovedWithIt() throws Exception {
+    String temporary = "http://127.0.0.1:" + server.getPort();
+    OwnEtcds.add(temporary, new PemFiles("unused without TLS", "", ""));
+    MemberClient toTemporary = used(temporary);
     MemberClient toMember = used(url);
-    assertTrue(toScratch.isConnected());
+    assertTrue(toTemporary.isConnected());
 
-    OwnEtcds.remove(scratch);
+    OwnEtcds.remove(temporary);
 
     assertEquals(toMember, used(url));
-    assertTrue(toScratch.awaitEnd(Deadline.after(TIME)));
+    assertTrue(toTemporary.awaitEnd(Deadline.after(TIME)));
   }
 
   @Test

@@ -43,7 +43,7 @@ public final class Backlog {
 
   private static final int HEADER = 100;
 
-  /** Its fields about members and versions, which do not fit the cluster of a scratch etcd. */
+  /** Its fields about members and versions, which do not fit the cluster of a temporary etcd. */
   private static final int[] OF_CLUSTER = {1300, 1301, 1302, 9900};
 
   private final Path database;

@@ -30,7 +30,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The service for restores. The component is immediate, because a killed appliance may have left a
- * scratch etcd running.
+ * temporary etcd running.
  */
 @Component(
     service = EtcdRestore.class,
@@ -41,7 +41,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   private final NodeFiles files;
   private final MemberRestorer restorer;
   private final PreparedData prepared;
-  private final ScratchRunner scratches;
+  private final TemporaryEtcdRunner scratches;
   private final LeaseExpiry leases;
   private final WriterChoice writers;
   private final long quota;
@@ -74,8 +74,9 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     restorer = new MemberRestorer(etcd, space);
     prepared = new PreparedData(files);
     scratches =
-        new ScratchRunner(
-            new ScratchStart(etcd, restorer), new ScratchRegister(files.home().resolve("scratch")));
+        new TemporaryEtcdRunner(
+            new TemporaryEtcdStart(etcd, restorer),
+            new TemporaryEtcdRegister(files.home().resolve("scratch")));
     leases = new LeaseExpiry(scratches, restorer, writers);
   }
 
@@ -91,7 +92,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     return Optional.ofNullable(value).map(String::strip).filter(v -> !v.isEmpty()).map(Path::of);
   }
 
-  /** Ends and removes scratch etcds that earlier appliances have left. */
+  /** Ends and removes temporary etcds that earlier appliances have left. */
   void tidy() {
     scratches.tidy();
   }
@@ -107,12 +108,12 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
   }
 
   @Override
-  public Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException {
-    return scratch(database, hashed, workDir, Pace.USUAL);
+  public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
+    return temporary(database, hashed, workDir, Pace.USUAL);
   }
 
   @Override
-  public Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
+  public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException {
     return scratches.run(database, hashed, workDir, pace);
   }
@@ -177,7 +178,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     }
   }
 
-  /** Ends the running scratch etcds. */
+  /** Ends the running temporary etcds. */
   @Deactivate
   @Override
   public void close() {

@@ -15,24 +15,27 @@ import sh.crit.e2d.internal.files.NodeFiles;
 /** The database of this node's member, or a copy to which its {@link Backlog} was applied. */
 final class FileRemains implements MemberRemains {
   private final NodeFiles files;
-  private final ScratchRunner scratches;
+  private final TemporaryEtcdRunner scratches;
   private final Backlog backlog;
-  private final Optional<ScratchHandle> copy;
+  private final Optional<TemporaryEtcdHandle> copy;
   private final Path database;
   private final Applied applied;
 
   private FileRemains(
-      NodeFiles files, ScratchRunner scratches, Backlog backlog, Optional<ScratchHandle> copy)
+      NodeFiles files,
+      TemporaryEtcdRunner scratches,
+      Backlog backlog,
+      Optional<TemporaryEtcdHandle> copy)
       throws IOException, E2dException {
     this.files = files;
     this.scratches = scratches;
     this.backlog = backlog;
     this.copy = copy;
-    this.database = copy.map(scratch -> scratch.files().database()).orElse(files.database());
+    this.database = copy.map(temporary -> temporary.files().database()).orElse(files.database());
     this.applied = copy.isPresent() ? backlog.appliedIn(database) : backlog.applied();
   }
 
-  static Optional<MemberRemains> open(NodeFiles files, ScratchRunner scratches)
+  static Optional<MemberRemains> open(NodeFiles files, TemporaryEtcdRunner scratches)
       throws E2dException {
     try {
       Optional<Backlog> backlog = Backlog.read(files.member());
@@ -74,11 +77,12 @@ final class FileRemains implements MemberRemains {
       if (copy.isPresent() || !backlog.hasRequests()) {
         return Optional.empty();
       }
-      ScratchHandle scratch = scratches.apply(database, backlog, files.home().resolve("remains"));
+      TemporaryEtcdHandle temporary =
+          scratches.apply(database, backlog, files.home().resolve("remains"));
       try {
-        return Optional.of(new FileRemains(files, scratches, backlog, Optional.of(scratch)));
+        return Optional.of(new FileRemains(files, scratches, backlog, Optional.of(temporary)));
       } catch (IOException | E2dException e) {
-        scratch.close();
+        temporary.close();
         throw e;
       }
     } catch (IOException | CorruptDataException e) {
@@ -98,6 +102,6 @@ final class FileRemains implements MemberRemains {
 
   @Override
   public void close() {
-    copy.ifPresent(ScratchHandle::close);
+    copy.ifPresent(TemporaryEtcdHandle::close);
   }
 }

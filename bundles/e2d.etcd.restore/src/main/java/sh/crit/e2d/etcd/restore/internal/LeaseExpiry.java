@@ -38,11 +38,11 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /**
  * Restores a database without the leases that have expired since it was backed up, and without
- * their keys. A new database is written for that. In one that the writer does not know, a scratch
+ * their keys. A new database is written for that. In one that the writer does not know, a temporary
  * etcd revokes them.
  *
  * <p>Every initial member of a cluster does this by itself, and all must end with the same
- * revisions. So the leases are revoked in the order of their IDs, and a scratch etcd's result is
+ * revisions. So the leases are revoked in the order of their IDs, and a temporary etcd's result is
  * only used if exactly these are missing: a lease that expired by itself would have taken a
  * revision out of this order.
  */
@@ -55,11 +55,11 @@ final class LeaseExpiry {
   /** The field of etcd's message Lease. */
   private static final int TTL = 2;
 
-  private final ScratchRunner scratches;
+  private final TemporaryEtcdRunner scratches;
   private final MemberRestorer restorer;
   private final WriterChoice writers;
 
-  LeaseExpiry(ScratchRunner scratches, MemberRestorer restorer, WriterChoice writers) {
+  LeaseExpiry(TemporaryEtcdRunner scratches, MemberRestorer restorer, WriterChoice writers) {
     this.writers = writers;
     this.scratches = scratches;
     this.restorer = restorer;
@@ -70,7 +70,7 @@ final class LeaseExpiry {
     if (!mayChangeLeases(order)) {
       restorer.restore(order);
     } else if (order.hashed() || !restoredByWriter(order)) {
-      // Only etcd's tool checks the hash, which it does before a scratch etcd starts.
+      // Only etcd's tool checks the hash, which it does before a temporary etcd starts.
       restoreByEtcd(order);
     }
   }
@@ -189,13 +189,13 @@ final class LeaseExpiry {
   /** Returns false when another lease has expired meanwhile, so that the result cannot be used. */
   private boolean restored(Order order, NavigableMap<Long, Long> ttls, Pace pace)
       throws E2dException {
-    try (ScratchHandle scratch =
+    try (TemporaryEtcdHandle temporary =
         scratches.run(order.database(), order.hashed(), workDir(order), pace)) {
-      Optional<Set<Long>> expected = changed(scratch.endpoint(), order, ttls, pace);
+      Optional<Set<Long>> expected = changed(temporary.endpoint(), order, ttls, pace);
       if (expected.isEmpty()) {
         return false;
       }
-      Path database = scratch.finish();
+      Path database = temporary.finish();
       Set<Long> left = new HashSet<>();
       read(database, (id, ttl) -> left.add(id));
       if (!left.equals(expected.get())) {
@@ -207,17 +207,17 @@ final class LeaseExpiry {
   }
 
   /**
-   * Changes the leases of a scratch etcd as the writer would, and returns those that must be left.
-   * A lease counts as having keys unless its fingerprint matters.
+   * Changes the leases of a temporary etcd as the writer would, and returns those that must be
+   * left. A lease counts as having keys unless its fingerprint matters.
    */
   private static Set<Long> change(
       String endpoint, ChannelPool channels, Order order, NavigableMap<Long, Long> ttls)
       throws E2dException {
     KnownLeases known = order.leases();
-    LeaseCalls calls = new LeaseCalls(endpoint, channels, ScratchHandle.NO_DEADLINE);
+    LeaseCalls calls = new LeaseCalls(endpoint, channels, TemporaryEtcdHandle.NO_DEADLINE);
     ChangesClient changes = new ChangesClient(channels);
     List<Long> asked = ttls.keySet().stream().filter(known::dependsOnKeys).toList();
-    Map<Long, Long> found = changes.fingerprints(endpoint, asked, ScratchHandle.NO_DEADLINE);
+    Map<Long, Long> found = changes.fingerprints(endpoint, asked, TemporaryEtcdHandle.NO_DEADLINE);
     List<Long> expired = new ArrayList<>();
     NavigableMap<Long, KnownLeases.Lease> heirs = new TreeMap<>();
     Set<Long> left = new HashSet<>();
@@ -237,8 +237,8 @@ final class LeaseExpiry {
       }
     }
     log(order, expired.size());
-    changes.revoke(endpoint, expired, ScratchHandle.NO_DEADLINE);
-    changes.replace(endpoint, heirs, ScratchHandle.NO_DEADLINE);
+    changes.revoke(endpoint, expired, TemporaryEtcdHandle.NO_DEADLINE);
+    changes.replace(endpoint, heirs, TemporaryEtcdHandle.NO_DEADLINE);
     for (KnownLeases.Lease lease : known.alive()) {
       boolean mayReturn =
           known.strict() ? !heirs.containsKey(lease.id()) : !ttls.containsKey(lease.id());

@@ -48,23 +48,23 @@ final class NodeLogin {
     return name;
   }
 
-  /** Has a scratch etcd make the user's record, so that the password is hashed in etcd's way. */
-  Optional<Bytes> hash(ScratchRunner scratches, Path workDir) throws E2dException {
+  /** Has a temporary etcd make the user's record, so that the password is hashed in etcd's way. */
+  Optional<Bytes> hash(TemporaryEtcdRunner scratches, Path workDir) throws E2dException {
     if (name.isEmpty()) {
       return Optional.empty();
     }
-    try (ScratchHandle scratch = scratches.runEmpty(workDir)) {
+    try (TemporaryEtcdHandle temporary = scratches.runEmpty(workDir)) {
       AuthUserAddRequest add =
           AuthUserAddRequest.newBuilder().setName(name).setPassword(password.read()).build();
       try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
         channels.call(
             OPERATION,
-            scratch.endpoint(),
+            temporary.endpoint(),
             Deadline.after(Duration.ofMinutes(1)),
             ErrorCode.FAILED,
             member -> AuthGrpc.newBlockingStub(member.channel()).userAdd(add));
       }
-      return UserRecords.get(scratch.finish(), name).map(Bytes::of);
+      return UserRecords.get(temporary.finish(), name).map(Bytes::of);
     } catch (IOException | CorruptDataException e) {
       throw new E2dException(
           ErrorCode.FAILED,

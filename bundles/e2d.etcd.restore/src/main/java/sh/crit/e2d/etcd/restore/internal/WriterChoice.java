@@ -16,7 +16,7 @@ import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
  */
 record WriterChoice(BinaryLocator etcd, FreeSpace space) {
   /**
-   * Returns empty if the database is left to a scratch etcd, which serves it or says why not.
+   * Returns empty if the database is left to a temporary etcd, which serves it or says why not.
    *
    * @param directory for temporary files
    * @throws E2dException ETCD_MISSING, also without etcd's tool

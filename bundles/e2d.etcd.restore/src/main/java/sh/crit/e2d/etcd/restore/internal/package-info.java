@@ -1,5 +1,5 @@
 /**
- * Makes data of a new cluster from a backup, and serves a backup in a scratch etcd.
+ * Makes data of a new cluster from a backup, and serves a backup in a temporary etcd.
  *
  * <p><b>A restore</b> ({@link MemberRestorer}) uses etcd's own tool with name, initial members and
  * token. So every node that restores the same database with the same initial members and token
@@ -20,13 +20,13 @@
  * the same place.
  *
  * <p><b>Leases age in a backup.</b> One that has expired since must not come back, or a lock could
- * have two holders. {@link LeaseExpiry} revokes them in a scratch etcd. All initial members do so
+ * have two holders. {@link LeaseExpiry} revokes them in a temporary etcd. All initial members do so
  * separately and end with the same revisions.
  *
- * <p><b>A scratch etcd</b> ({@link ScratchRunner}) serves the decrypted content of a backup on
- * loopback, which every user of the machine can reach. So it requires a certificate that only this
- * appliance has. The certificate names the user {@code root}, for databases with etcd's
- * authentication enabled. Closing it deletes everything. {@link ScratchRegister} finds what a
+ * <p><b>A temporary etcd</b> ({@link TemporaryEtcdRunner}) serves the decrypted content of a backup
+ * on loopback, which every user of the machine can reach. So it requires a certificate that only
+ * this appliance has. The certificate names the user {@code root}, for databases with etcd's
+ * authentication enabled. Closing it deletes everything. {@link TemporaryEtcdRegister} finds what a
  * killed appliance left, and ends it at the next start.
  */
 package sh.crit.e2d.etcd.restore.internal;

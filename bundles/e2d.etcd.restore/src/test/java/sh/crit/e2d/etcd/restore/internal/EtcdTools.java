@@ -24,7 +24,7 @@ public final class EtcdTools {
     return Files.isExecutable(EtcdBinaries.provided().directory().resolve("etcdutl"));
   }
 
-  /** Runs etcdctl against one member, which may be a scratch etcd of this process. */
+  /** Runs etcdctl against one member, which may be a temporary etcd of this process. */
   public static String etcdctl(String endpoint, String... arguments)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>();

@@ -93,7 +93,7 @@ class LeaseExpiryTest {
 
   /**
    * Each initial member restores by itself, and then all start together. The first has the hash
-   * checked, so it uses a scratch etcd as earlier versions do.
+   * checked, so it uses a temporary etcd as earlier versions do.
    */
   private List<RealEtcd> restored(Duration age, String... names) throws Exception {
     for (String name : names) {
@@ -153,7 +153,7 @@ class LeaseExpiryTest {
         before, Files.getLastModifiedTime(shared), "the backup may be on a read-only disk");
   }
 
-  /** The first initial member uses a scratch etcd, and the others the writer. */
+  /** The first initial member uses a temporary etcd, and the others the writer. */
   @Test
   void whatIsKnownOfSingleLeasesOverrulesTheAge() throws Exception {
     known =

@@ -21,7 +21,7 @@ import sh.crit.e2d.common.bbolt.BoltWriter;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.internal.etcd.restore.DatabaseWriter;
 
-/** Which databases the writer gets, and which are left to a scratch etcd. */
+/** Which databases the writer gets, and which are left to a temporary etcd. */
 class WriterChoiceTest {
   @TempDir Path dir;
 

@@ -40,10 +40,11 @@ public interface EtcdRestore {
    * @param workDir a directory for its files, which is removed at the end; must not exist, be
    *     empty, or be left from a temporary etcd of an appliance that was killed
    */
-  Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException;
+  TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException;
 
   /** The same at another pace, if the provider has one. */
-  Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace) throws E2dException;
+  TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
+      throws E2dException;
 
   /**
    * Reads a database, to add changes to it without an etcd. The writer's temporary files lie beside
@@ -53,7 +54,7 @@ public interface EtcdRestore {
    *     stay as it is until the writer is closed
    * @param gentle whether to write only as fast as the disk takes it, beside a serving etcd
    * @param progress receives the share of this call that is done, from 0 to 1
-   * @return empty if the provider does not know all of this database; a {@link #scratch} may
+   * @return empty if the provider does not know all of this database; a {@link #temporary} may
    */
   Optional<DatabaseWriter> writer(Path database, boolean gentle, DoubleConsumer progress)
       throws E2dException;
@@ -153,7 +154,7 @@ public interface EtcdRestore {
    * An etcd that runs until it is closed, which removes all its files. It is ended when it has done
    * no work for minutes.
    */
-  interface Scratch extends AutoCloseable {
+  interface TemporaryEtcd extends AutoCloseable {
     /** The deadline for calls of it, which fail by its end when it makes no progress. */
     Duration NO_DEADLINE = Duration.ofDays(7);
 

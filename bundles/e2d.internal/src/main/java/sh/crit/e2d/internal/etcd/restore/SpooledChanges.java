@@ -20,7 +20,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.PositionedInput;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
@@ -137,7 +137,7 @@ public final class SpooledChanges extends AbstractSequentialList<Change> {
       if (file == null) {
         // Frees the files of earlier lists, which a loop that fails again and again would pile up.
         System.gc();
-        file = ScratchFile.openUnnamed(Files.createDirectories(directory));
+        file = TemporaryFile.openUnnamed(Files.createDirectories(directory));
         out =
             new DataOutputStream(
                 new BufferedOutputStream(new FileOutputStream(file.getFD()), BUFFER));

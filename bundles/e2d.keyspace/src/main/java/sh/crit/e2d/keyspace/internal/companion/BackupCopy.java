@@ -17,7 +17,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
@@ -36,7 +36,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
   private static final String OPERATION = "past.copy";
 
   private final FullBackup backup;
-  private final ScratchFile file;
+  private final TemporaryFile file;
   private final DatabaseRecords base;
   private final Extent begin;
   private final ChangeLog log;
@@ -49,7 +49,7 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
   }
 
   private BackupCopy(
-      FullBackup backup, ScratchFile file, DatabaseRecords base, ScratchFile.Disk disk)
+      FullBackup backup, TemporaryFile file, DatabaseRecords base, TemporaryFile.Disk disk)
       throws E2dException, IOException {
     this.backup = backup;
     this.file = file;
@@ -65,9 +65,10 @@ final class BackupCopy implements DatabaseRecords, AutoCloseable {
       throws E2dException {
     try {
       Files.createDirectories(directory, Permissions.OWNER_DIRECTORY);
-      ScratchFile.Disk disk = new ScratchFile.Disk(DiskReserve.of(directory, backup.bytes()), true);
+      TemporaryFile.Disk disk =
+          new TemporaryFile.Disk(DiskReserve.of(directory, backup.bytes()), true);
       disk.reserve().require(backup.bytes(), 0);
-      ScratchFile file = disk.named(directory.resolve(UUID.randomUUID() + ".db"));
+      TemporaryFile file = disk.named(directory.resolve(UUID.randomUUID() + ".db"));
       try {
         store.unpack(backup, file, line -> {});
         return new BackupCopy(backup, file, databases.open(file.path()), disk);

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.data.Bytes;
@@ -24,7 +24,7 @@ final class ChangeLog implements AutoCloseable {
 
   private static final int DELETED = -1;
 
-  private final ScratchFile file;
+  private final TemporaryFile file;
   private final List<Block> blocks = new ArrayList<>();
 
   /** Whole changes. A large revision has several blocks. */
@@ -33,7 +33,7 @@ final class ChangeLog implements AutoCloseable {
   /** A change as a database has it. */
   record Logged(KeyRecord record, Bytes value) {}
 
-  ChangeLog(ScratchFile file) {
+  ChangeLog(TemporaryFile file) {
     this.file = file;
   }
 

@@ -110,7 +110,7 @@ final class DiffQuery {
   /** Returns false, and lists nothing, if the changes turn out to have a gap. */
   private boolean compareTouched(long from, long to) throws E2dException {
     BitSet touched = new BitSet(FILTER_BITS);
-    try (LastChanges after = new LastChanges(past.sources().node().scratch())) {
+    try (LastChanges after = new LastChanges(past.sources().node().temporary())) {
       Past.Receiver collector =
           (revision, change) -> {
             touched.set(bit(change.key()));

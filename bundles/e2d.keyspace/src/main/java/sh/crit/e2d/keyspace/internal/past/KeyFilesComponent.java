@@ -17,7 +17,7 @@ import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.data.DatabaseFiles;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -34,7 +34,7 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
 
   private final DatabaseFiles databases;
   private final SnapshotFiles snapshots;
-  private final ScratchDirectory scratch;
+  private final TemporaryDirectory temporary;
 
   @Activate
   public KeyFilesComponent(
@@ -45,12 +45,12 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
   }
 
   /**
-   * @param scratch the directory for temporary files
+   * @param temporary the directory for temporary files
    */
-  public KeyFilesComponent(Path scratch, DatabaseFiles databases, SnapshotFiles snapshots) {
+  public KeyFilesComponent(Path temporary, DatabaseFiles databases, SnapshotFiles snapshots) {
     this.databases = databases;
     this.snapshots = snapshots;
-    this.scratch = new ScratchDirectory(scratch, FreeSpace::ofSystem);
+    this.temporary = new TemporaryDirectory(temporary, FreeSpace::ofSystem);
   }
 
   @Override
@@ -97,18 +97,18 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
   /** All revisions of a file were written before the file was. */
   private PastReading reading(Path typed, Consumer<String> progress) throws E2dException {
     Path file = database(typed);
-    Optional<ScratchFile> copy = unpacked(file, progress);
+    Optional<TemporaryFile> copy = unpacked(file, progress);
     try {
-      DatabaseRecords records = checked(copy.map(ScratchFile::path).orElse(file), file);
+      DatabaseRecords records = checked(copy.map(TemporaryFile::path).orElse(file), file);
       PastSources sources =
           new PastSources(
-              new PastSources.Node(records, Optional.empty(), "", "", scratch), progress);
+              new PastSources.Node(records, Optional.empty(), "", "", temporary), progress);
       copy.ifPresent(sources::own);
       Instant written = Instant.ofEpochMilli(file.toFile().lastModified());
       return new PastReading(
           sources, new RevisionTimes(sources, List.of(), written.atZone(ZoneOffset.UTC)));
     } catch (E2dException | RuntimeException e) {
-      copy.ifPresent(ScratchFile::close);
+      copy.ifPresent(TemporaryFile::close);
       throw e;
     }
   }
@@ -151,7 +151,8 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
   }
 
   /** Checks the file, and returns a copy of its database if that cannot be read in place. */
-  private Optional<ScratchFile> unpacked(Path file, Consumer<String> progress) throws E2dException {
+  private Optional<TemporaryFile> unpacked(Path file, Consumer<String> progress)
+      throws E2dException {
     if (snapshots.isDatabase(file)) {
       if (file.toFile().length() % PAGE_UNIT != 0) {
         snapshots.unpack(file, OutputStream.nullOutputStream(), progress);
@@ -159,7 +160,7 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
       return Optional.empty();
     }
     try {
-      ScratchFile copy = scratch.named(0);
+      TemporaryFile copy = temporary.named(0);
       try {
         snapshots.unpack(file, copy, progress);
         return Optional.of(copy);
@@ -168,7 +169,7 @@ public final class KeyFilesComponent implements KeyFiles, PastFiles {
         throw e;
       }
     } catch (IOException e) {
-      throw scratch.failure(e);
+      throw temporary.failure(e);
     }
   }
 }

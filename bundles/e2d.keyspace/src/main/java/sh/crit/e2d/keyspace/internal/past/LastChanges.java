@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
@@ -35,8 +35,8 @@ final class LastChanges implements AutoCloseable {
   /** What {@link #write} adds to a key's name. */
   private static final int NUMBER_BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
 
-  private final ScratchDirectory directory;
-  private final ScratchFile file;
+  private final TemporaryDirectory directory;
+  private final TemporaryFile file;
   private final DataOutputStream out;
   private final Map<byte[], Placed> buffer = new TreeMap<>(Arrays::compareUnsigned);
   private final Queue<Run> runs = new ArrayDeque<>();
@@ -58,7 +58,7 @@ final class LastChanges implements AutoCloseable {
   /** Sorted keys in the file. */
   private record Run(long start, long keys) {}
 
-  LastChanges(ScratchDirectory directory) throws E2dException {
+  LastChanges(TemporaryDirectory directory) throws E2dException {
     this.directory = directory;
     try {
       file = directory.unnamed();

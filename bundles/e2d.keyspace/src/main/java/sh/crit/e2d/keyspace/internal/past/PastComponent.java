@@ -46,7 +46,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   volatile StoredHistory stored;
 
   private final DatabaseRecords member;
-  private final ScratchDirectory scratch;
+  private final TemporaryDirectory temporary;
   private final RevisionSamples samples;
   private final Semaphore questions = new Semaphore(MAX_QUESTIONS);
 
@@ -62,8 +62,8 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     this.member = member;
     samples = new RevisionSamples(files.revisionTimes());
-    scratch = new ScratchDirectory(files.past(), FreeSpace::ofSystem);
-    scratch.clear();
+    temporary = new TemporaryDirectory(files.past(), FreeSpace::ofSystem);
+    temporary.clear();
   }
 
   @Deactivate
@@ -103,7 +103,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
             .orElse("");
     PastSources.Node node =
         new PastSources.Node(
-            member, Optional.ofNullable(stored), status.clusterId(), followed, scratch);
+            member, Optional.ofNullable(stored), status.clusterId(), followed, temporary);
     return PastReading.open(node, samples, Clock.system(ZoneId.systemDefault()), progress);
   }
 

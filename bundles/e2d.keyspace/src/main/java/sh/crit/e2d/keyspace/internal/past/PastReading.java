@@ -74,7 +74,7 @@ record PastReading(PastSources sources, RevisionTimes times) implements Past.Rea
 
   @Override
   public KeyState copy(KeyState state, KeyState.Filter wanted) throws E2dException {
-    return SortedState.copy(state, wanted, sources.node().scratch());
+    return SortedState.copy(state, wanted, sources.node().temporary());
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
@@ -45,7 +45,7 @@ final class PastSources implements AutoCloseable {
   private final long latest;
   private Optional<StoredHistory.Reading> store = Optional.empty();
   private boolean opened;
-  private Optional<ScratchFile> owned = Optional.empty();
+  private Optional<TemporaryFile> owned = Optional.empty();
   private Optional<Unpacked> unpacked = Optional.empty();
 
   /**
@@ -59,9 +59,9 @@ final class PastSources implements AutoCloseable {
       Optional<StoredHistory> history,
       String clusterId,
       String followed,
-      ScratchDirectory scratch) {}
+      TemporaryDirectory temporary) {}
 
-  private record Unpacked(FullBackup backup, ScratchFile file) {}
+  private record Unpacked(FullBackup backup, TemporaryFile file) {}
 
   PastSources(Node node, Consumer<String> progress) throws E2dException {
     this.node = node;
@@ -91,7 +91,7 @@ final class PastSources implements AutoCloseable {
   }
 
   /** Takes over the temporary file that stands in for the member's, and deletes it at the end. */
-  void own(ScratchFile copy) {
+  void own(TemporaryFile copy) {
     owned = Optional.of(copy);
   }
 
@@ -209,10 +209,10 @@ final class PastSources implements AutoCloseable {
       discard();
       progress.accept("reading backup " + backup.id());
       try {
-        unpacked = Optional.of(new Unpacked(backup, node.scratch().named(backup.bytes())));
+        unpacked = Optional.of(new Unpacked(backup, node.temporary().named(backup.bytes())));
         store().orElseThrow().unpack(backup, unpacked.get().file(), progress);
       } catch (IOException e) {
-        throw node.scratch().failure(e);
+        throw node.temporary().failure(e);
       } catch (E2dException e) {
         discard();
         if (!Set.of(ErrorCode.SNAPSHOT_DAMAGED, ErrorCode.NOT_FOUND, ErrorCode.WRONG_KEY)
@@ -259,7 +259,7 @@ final class PastSources implements AutoCloseable {
 
   @Override
   public void close() {
-    owned.ifPresent(ScratchFile::close);
+    owned.ifPresent(TemporaryFile::close);
     discard();
     store.ifPresent(StoredHistory.Reading::close);
   }

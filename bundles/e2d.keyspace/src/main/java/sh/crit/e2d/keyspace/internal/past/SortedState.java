@@ -9,9 +9,9 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 record SortedState(long revision, String source, LastChanges changes) implements KeyState {
 
   /** Like {@link Past.Reading#copy}. */
-  static KeyState copy(KeyState state, Filter wanted, ScratchDirectory scratch)
+  static KeyState copy(KeyState state, Filter wanted, TemporaryDirectory temporary)
       throws E2dException {
-    LastChanges changes = new LastChanges(scratch);
+    LastChanges changes = new LastChanges(temporary);
     try {
       state.forEach((place, key) -> {
         if (wanted.test(place, key)) {

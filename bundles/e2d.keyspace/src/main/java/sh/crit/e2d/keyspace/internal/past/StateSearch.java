@@ -117,7 +117,7 @@ record StateSearch(PastSources sources, RevisionTimes times, Predicate<Bytes> ke
       return Optional.empty();
     }
     long last = Math.min(revision, extent.revision());
-    LastChanges changes = new LastChanges(sources.node().scratch());
+    LastChanges changes = new LastChanges(sources.node().temporary());
     Optional<KeyState> state = Optional.empty();
     try {
       // A compaction removes the oldest records first. In that same order, a reader might see a

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.files.DiskReserve;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
@@ -30,7 +30,7 @@ class ChangeLogTest {
     changes.add(new EtcdChanges.Put(Bytes.of("empty"), Bytes.of(""), 0, 11, 1));
     changes.add(new EtcdChanges.Delete(Bytes.of("gone")));
     try (ChangeLog log =
-        new ChangeLog(new ScratchFile.Disk(DiskReserve.forRepair(dir), false).unnamed())) {
+        new ChangeLog(new TemporaryFile.Disk(DiskReserve.forRepair(dir), false).unnamed())) {
       for (long revision = 10; revision <= 12; revision++) {
         log.append(new EtcdChanges.Revision(revision, Instant.EPOCH, changes));
       }

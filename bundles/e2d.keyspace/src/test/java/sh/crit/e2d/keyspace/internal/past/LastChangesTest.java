@@ -28,7 +28,7 @@ class LastChangesTest {
   void keepsTheLastChangeOfEachKeyThroughSeveralMerges() throws Exception {
     List<Integer> order = new ArrayList<>(IntStream.range(0, 1024).boxed().toList());
     Collections.shuffle(order, new Random(1));
-    try (LastChanges changes = new LastChanges(new ScratchDirectory(dir, FreeSpace::ofSystem))) {
+    try (LastChanges changes = new LastChanges(new TemporaryDirectory(dir, FreeSpace::ofSystem))) {
       for (int number : order) {
         changes.add(
             new EtcdRecords.Position(number / 512, number % 512),
@@ -62,7 +62,7 @@ class LastChangesTest {
 
   @Test
   void stopsBeforeTheDiskIsFull() throws Exception {
-    try (LastChanges changes = new LastChanges(new ScratchDirectory(dir, path -> 260 << 20))) {
+    try (LastChanges changes = new LastChanges(new TemporaryDirectory(dir, path -> 260 << 20))) {
       EtcdChanges.Put large = new EtcdChanges.Put(key(0), Bytes.of(new byte[16 << 20]), 0, 1, 1);
       assertEquals(
           ErrorCode.STORAGE_UNUSABLE,

@@ -36,10 +36,10 @@ public final class MemberPast implements Past {
 
   @Override
   public Reading open(Consumer<String> progress) throws E2dException {
-    ScratchDirectory scratch = new ScratchDirectory(files.past(), any -> FreeSpace.UNKNOWN);
+    TemporaryDirectory temporary = new TemporaryDirectory(files.past(), any -> FreeSpace.UNKNOWN);
     return PastReading.open(
         new PastSources.Node(
-            new RecordReader(files.database()), Optional.empty(), CLUSTER, "", scratch),
+            new RecordReader(files.database()), Optional.empty(), CLUSTER, "", temporary),
         samples,
         Clock.fixed(time, ZoneOffset.UTC),
         progress);

@@ -289,7 +289,7 @@ public final class PastBench implements AutoCloseable {
             hasStore ? Optional.of(history()) : Optional.empty(),
             cluster(),
             followed,
-            new ScratchDirectory(files().past(), path -> free)),
+            new TemporaryDirectory(files().past(), path -> free)),
         samples,
         Clock.systemUTC(),
         line -> {});

@@ -22,7 +22,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  * @param url the configuration's {@code snapshot.file}
  * @param interval how often the backups are brought up to date
  * @param caKey PEM file of the CA's key
- * @param files the node's files, which include scratch files
+ * @param files the node's files, which include temporary files
  * @param clientUrl of the node's own etcd
  * @param testRestoreInterval between restore tests
  * @param deltaInterval between two writes of changes

@@ -63,7 +63,7 @@ public final class Unpacker {
   private final InstantSource clock;
   private final IntSupplier random;
 
-  /** Targets in use; other scratch files beside them are remains of killed processes. */
+  /** Targets in use; other temporary files beside them are remains of killed processes. */
   private final Map<Path, RestoreMeter> busy = new ConcurrentHashMap<>();
 
   public Unpacker(
@@ -123,7 +123,7 @@ public final class Unpacker {
     return busy.values().stream().flatMap(progress -> progress.view().stream()).toList();
   }
 
-  /** Deletes the scratch files of a killed process, each as large as a database. */
+  /** Deletes the temporary files of a killed process, each as large as a database. */
   static void deleteLeftovers(Path target) {
     Pattern name =
         Pattern.compile(

@@ -58,8 +58,8 @@ public record Restore(SnapshotCipher cipher) {
 
   /**
    * Reads a backup. <b>The caller may use the output only after this has returned</b>, because the
-   * checksums of most formats come last. So the sink is a scratch file, or discards everything in a
-   * mere check.
+   * checksums of most formats come last. So the sink is a temporary file, or discards everything in
+   * a mere check.
    *
    * @param stored the object; read to its end, and perhaps closed
    * @param sink receives the database, with etcd's hash if there is one; written on several threads

@@ -36,7 +36,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Replayer;
-import sh.crit.e2d.snapshot.internal.incremental.replay.ScratchReplay;
+import sh.crit.e2d.snapshot.internal.incremental.replay.TemporaryEtcdReplay;
 import sh.crit.e2d.snapshot.internal.make.BackupReader;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
@@ -52,8 +52,8 @@ import sh.crit.e2d.spi.storage.StoredObject;
 
 /**
  * Writes a state to a file. If changes follow the backup, a new database is written from both. Only
- * for a database that the writer does not know are they replayed in a scratch etcd, whose snapshot
- * the file then is. Safe for several threads.
+ * for a database that the writer does not know are they replayed in a temporary etcd, whose
+ * snapshot the file then is. Safe for several threads.
  */
 public record Fetcher(
     BackupReader reader, NodeParts parts, Replayer replayer, LocalDisks disks, BackupsInUse inUse) {
@@ -287,7 +287,7 @@ public record Fetcher(
   }
 
   /**
-   * Replays the changes in a scratch etcd. The first failure may be the machine's fault, so it
+   * Replays the changes in a temporary etcd. The first failure may be the machine's fault, so it
    * starts again, unless the same revision was refused twice.
    */
   private DbDigest replayed(Job job, Path base, boolean hashed) throws E2dException {
@@ -295,7 +295,7 @@ public record Fetcher(
     EtcdRestore.Pace pace = EtcdRestore.Pace.USUAL;
     for (int attempt = 1; ; attempt++) {
       AtomicLong reached = new AtomicLong();
-      try (var etcd = parts.restore().scratch(base, hashed, job.beside(".replay"), pace)) {
+      try (var etcd = parts.restore().temporary(base, hashed, job.beside(".replay"), pace)) {
         return attempt(job, etcd, reached).database();
       } catch (E2dException e) {
         remove(job.to());
@@ -315,7 +315,7 @@ public record Fetcher(
     }
   }
 
-  /** Whether the changes or the scratch etcd have failed, and not the store or the caller. */
+  /** Whether the changes or the temporary etcd have failed, and not the store or the caller. */
   private static boolean isOfReplay(E2dException e) {
     return Failures.isDamage(e)
         || e.code() == ErrorCode.REFUSED_FOR_NOW
@@ -329,18 +329,18 @@ public record Fetcher(
         : new E2dException(ErrorCode.FAILED, OPERATION, point.id(), e.getMessage(), e);
   }
 
-  private Report attempt(Job job, EtcdRestore.Scratch etcd, AtomicLong reached)
+  private Report attempt(Job job, EtcdRestore.TemporaryEtcd etcd, AtomicLong reached)
       throws E2dException {
     long work = Replayer.bytes(job.point());
     job.progress().begin(Phase.APPLYING, work);
-    return new ScratchReplay(replayer, parts.cluster(), parts.changes())
+    return new TemporaryEtcdReplay(replayer, parts.cluster(), parts.changes())
         .replay(
             job.changes(reached, job.step(0, work)),
             etcd.endpoint(),
             () -> write(job, job.to(), sink -> snapshot(etcd, job.point(), sink)));
   }
 
-  private Report snapshot(EtcdRestore.Scratch etcd, Point point, OutputStream sink)
+  private Report snapshot(EtcdRestore.TemporaryEtcd etcd, Point point, OutputStream sink)
       throws E2dException {
     try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
       BackupEncoder.Order order =

@@ -33,7 +33,7 @@ import sh.crit.e2d.snapshot.internal.status.Views;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 
 /**
- * Tests a backup by restoring it into a scratch etcd. It must reach its revision. Its keys must
+ * Tests a backup by restoring it into a temporary etcd. It must reach its revision. Its keys must
  * have the same count and hash as the member's at that revision, unless either was compacted since.
  * Then the changes after it are replayed, as in a restore. All files are deleted afterwards.
  *
@@ -41,7 +41,7 @@ import sh.crit.e2d.snapshot.internal.store.NodeParts;
  * only the revision and the SHA-256 of the database are compared, because etcd applies no writes
  * while it computes its hash.
  *
- * @param directory for the scratch files of this object alone; created when needed
+ * @param directory for the temporary files of this object alone; created when needed
  */
 public record RestoreTester(
     Fetcher fetcher,
@@ -153,7 +153,7 @@ public record RestoreTester(
    */
   private record Tested(Entry backup, EtcdContent.Proof found, boolean compared) {}
 
-  /** A query to the scratch etcd. */
+  /** A query to the temporary etcd. */
   private interface Question<T> {
     T ask(String endpoint, Report report) throws E2dException;
   }
@@ -171,8 +171,8 @@ public record RestoreTester(
       progress.accept("backup " + point.id() + " is unpacked; starting a temporary etcd on it");
       progress.begin(Phase.CREATING, 1);
       boolean hashed = report.database().proven();
-      try (EtcdRestore.Scratch etcd =
-          parts.restore().scratch(database, hashed, directory.resolve("etcd"))) {
+      try (EtcdRestore.TemporaryEtcd etcd =
+          parts.restore().temporary(database, hashed, directory.resolve("etcd"))) {
         progress.reached(1);
         return question.ask(etcd.endpoint(), report);
       }
@@ -195,8 +195,8 @@ public record RestoreTester(
     return found;
   }
 
-  private EtcdContent.Proof prove(String scratch, long revision) throws E2dException {
-    return parts.content().prove(scratch, revision, EtcdRestore.Scratch.NO_DEADLINE);
+  private EtcdContent.Proof prove(String temporary, long revision) throws E2dException {
+    return parts.content().prove(temporary, revision, EtcdRestore.TemporaryEtcd.NO_DEADLINE);
   }
 
   private Tested restored(Catalog catalog, Entry backup, FileCheck files, RestoreMeter progress)
@@ -252,7 +252,7 @@ public record RestoreTester(
     }
   }
 
-  /** Deletes scratch files, also those of a killed process. */
+  /** Deletes temporary files, also those of a killed process. */
   public synchronized void clean() {
     Fetcher.remove(directory);
   }

@@ -33,7 +33,7 @@ import sh.crit.e2d.snapshot.internal.testing.ManualTiming;
 
 /**
  * An etcd in memory whose snapshots really hold its keys, so that what comes back can be compared
- * with what was there at that revision. Its tool and its scratch etcds are steps as well.
+ * with what was there at that revision. Its tool and its temporary etcds are steps as well.
  */
 @SuppressWarnings("overloads")
 final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesStub {
@@ -266,7 +266,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesSt
   }
 
   @Override
-  public Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException {
+  public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
     step("a scratch etcd starts");
     String endpoint = "http://127.0.0.1:" + ports++;
     try {
@@ -274,7 +274,7 @@ final class ModelEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesSt
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Scratch() {
+    return new TemporaryEtcd() {
       @Override
       public String endpoint() {
         return endpoint;

@@ -208,7 +208,7 @@ final class SteadyEtcd extends FakeEtcd implements EtcdRestoreStub, EtcdChangesS
   }
 
   @Override
-  public EtcdRestore.Scratch scratch(Path database, boolean hashed, Path workDir) {
+  public EtcdRestore.TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) {
     throw new AssertionError("the writer is used");
   }
 

@@ -198,10 +198,10 @@ final class ChangePath implements AutoCloseable {
     Path data = bench.dir.resolve("restored");
     String id = chain().base().id() + "@" + recorded();
     bench.node().service().unpack(id, null, data, line -> {});
-    try (EtcdRestore.Scratch scratch =
-        bench.restore.scratch(data.resolve("member/snap/db"), false, bench.dir.resolve("look"))) {
+    try (EtcdRestore.TemporaryEtcd temporary =
+        bench.restore.temporary(data.resolve("member/snap/db"), false, bench.dir.resolve("look"))) {
       HashKVResponse expected = hash(bench.etcd.url);
-      HashKVResponse found = hash(scratch.endpoint());
+      HashKVResponse found = hash(temporary.endpoint());
       assertEquals(expected.getHeader().getRevision(), found.getHeader().getRevision(), context);
       assertEquals(expected.getHash(), found.getHash(), context);
     }

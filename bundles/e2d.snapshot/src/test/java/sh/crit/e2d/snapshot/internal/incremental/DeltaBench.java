@@ -231,8 +231,9 @@ public final class DeltaBench implements AutoCloseable {
   public LiveEtcd.State fetched(String id) throws Exception {
     Path file = dir.resolve("fetched-" + files++);
     boolean hashed = node().offers().fetch(id, file).hashed();
-    try (EtcdRestore.Scratch scratch = restore.scratch(file, hashed, dir.resolve("look"))) {
-      return LiveEtcd.stateOf(scratch.endpoint());
+    try (EtcdRestore.TemporaryEtcd temporary =
+        restore.temporary(file, hashed, dir.resolve("look"))) {
+      return LiveEtcd.stateOf(temporary.endpoint());
     }
   }
 

@@ -106,7 +106,7 @@ public final class LiveEtcd implements AutoCloseable {
     return new State(all.getHeader().getRevision(), all.getKvsList());
   }
 
-  /** Returns the content of a scratch etcd, which only accepts this process. */
+  /** Returns the content of a temporary etcd, which only accepts this process. */
   public static State stateOf(String url) throws E2dException {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       return state(

@@ -95,7 +95,7 @@ class WrittenRestoreTest {
   private void assertRestores(Backups offers) throws Exception {
     boolean hashed = offers.fetch(newest, dir.resolve("db")).hashed();
     assertEquals(List.of("db"), List.of(dir.toFile().list()));
-    try (var etcd = bench.restore.scratch(dir.resolve("db"), hashed, dir.resolve("look"))) {
+    try (var etcd = bench.restore.temporary(dir.resolve("db"), hashed, dir.resolve("look"))) {
       assertEquals(bench.etcd.state(), LiveEtcd.stateOf(etcd.endpoint()));
     }
   }

@@ -275,6 +275,6 @@ class ScheduleTest {
 
     bench.timing.pass(Duration.ofDays(2));
     assertTrue(bench.restore.databases.size() >= 2);
-    assertTrue(Files.notExists(bench.scratch.resolve("e2d/drill")));
+    assertTrue(Files.notExists(bench.temporary.resolve("e2d/drill")));
   }
 }

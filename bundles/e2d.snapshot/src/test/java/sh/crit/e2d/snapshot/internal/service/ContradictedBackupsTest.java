@@ -78,7 +78,7 @@ class ContradictedBackupsTest {
   @BeforeEach
   void create(@TempDir Path dir) throws IOException {
     bench = new Bench(dir);
-    Files.createDirectories(new NodeFiles(bench.scratch).home());
+    Files.createDirectories(new NodeFiles(bench.temporary).home());
     node = bench.node();
     node.bind(members);
   }
@@ -239,7 +239,7 @@ class ContradictedBackupsTest {
     contradict(1);
     assertEquals(bad, offer().id());
     assertTrue(offer().term() < bench.etcd.term);
-    node.offers().fetch(bad, bench.scratch.resolve("restored"));
+    node.offers().fetch(bad, bench.temporary.resolve("restored"));
     assertTrue(node.warnings().toString().contains("is restored, but may hold wrong data"));
   }
 
@@ -262,7 +262,7 @@ class ContradictedBackupsTest {
   void aClusterFromAMarkedBackupSaysSoForADayInSpiteOfNewBackups() throws Exception {
     String bad = uncompared(8);
     contradict(1);
-    Path marker = new NodeFiles(bench.scratch).restoreMarker();
+    Path marker = new NodeFiles(bench.temporary).restoreMarker();
     Files.createDirectories(marker.getParent());
     Files.writeString(
         marker, "{\"backup\":\"%s\",\"time\":\"%s\"}".formatted(bad, bench.timing.instant()));

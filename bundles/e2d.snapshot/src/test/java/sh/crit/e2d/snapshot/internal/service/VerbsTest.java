@@ -152,7 +152,7 @@ class VerbsTest {
     assertEquals(bench.timing.instant().toString(), testRestore.backup().drilled());
     assertArrayEquals(bench.etcd.snapshotBytes(), bench.restore.databases.get(0));
     assertEquals(0, bench.restore.running);
-    assertTrue(Files.notExists(bench.scratch.resolve("e2d/drill")));
+    assertTrue(Files.notExists(bench.temporary.resolve("e2d/drill")));
     String sidecar = Files.readString(bench.history(made.id(), ".json"));
     assertTrue(sidecar.contains("\"compared\": true"), sidecar);
   }
@@ -179,7 +179,7 @@ class VerbsTest {
     assertTrue(revision.getMessage().endsWith("revision 6 instead of revision 7"));
     assertEquals(8, compacted.revision());
     assertEquals(ErrorCode.ETCD_MISSING, tool.code());
-    assertTrue(Files.notExists(bench.scratch.resolve("e2d/drill")));
+    assertTrue(Files.notExists(bench.temporary.resolve("e2d/drill")));
     assertEquals(0, bench.restore.running);
   }
 

@@ -116,7 +116,7 @@ class EmptiedStoreTest {
     leader.backup(leader.node(), 7);
     Bench follower = new Bench(dir, leader.timing);
     follower.leads = false;
-    Files.deleteIfExists(new NodeFiles(follower.scratch).seenBackups());
+    Files.deleteIfExists(new NodeFiles(follower.temporary).seenBackups());
     BackupNode node = follower.node();
     node.start();
     leader.timing.pass(Duration.ofMinutes(6));
@@ -162,7 +162,7 @@ class EmptiedStoreTest {
     Bench bench = new Bench(dir);
     assertEquals(Optional.empty(), bench.node().offers().newest());
     bench.backup(bench.node(), 7);
-    NodeFiles files = new NodeFiles(bench.scratch);
+    NodeFiles files = new NodeFiles(bench.temporary);
     assertEquals(bench.url() + "\n", Files.readString(files.seenBackups()));
     Files.writeString(files.seenBackups(), "s3://another/place\n");
     unmount(bench);

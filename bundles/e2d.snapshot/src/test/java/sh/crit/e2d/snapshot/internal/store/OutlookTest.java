@@ -63,7 +63,7 @@ class OutlookTest {
   void damagedFiguresCountAsNone() throws Exception {
     for (String text : List.of("", "{}", "[1", "{\"time\": \"2026-01-01T00:00:00Z\"}")) {
       Files.writeString(bench.history("pace", ".json"), text);
-      Files.writeString(new NodeFiles(bench.scratch).storeTraffic(), text);
+      Files.writeString(new NodeFiles(bench.temporary).storeTraffic(), text);
       BackupOutlook outlook = outlook(bench.node());
       assertEquals("", outlook.restorable().orElseThrow().testTime(), text);
       assertEquals(0, outlook.traffic().orElseThrow().uploaded(), text);

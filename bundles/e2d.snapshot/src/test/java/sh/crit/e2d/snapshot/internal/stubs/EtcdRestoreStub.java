@@ -14,9 +14,9 @@ import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 /** Gives neutral answers for the methods that most fakes of this interface do not need. */
 public interface EtcdRestoreStub extends EtcdRestore {
   @Override
-  default Scratch scratch(Path database, boolean hashed, Path workDir, Pace pace)
+  default TemporaryEtcd temporary(Path database, boolean hashed, Path workDir, Pace pace)
       throws E2dException {
-    return scratch(database, hashed, workDir);
+    return temporary(database, hashed, workDir);
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class Bench {
   public final FaultyStore.Plan faults = new FaultyStore.Plan();
   public final Stores stores = new Stores();
   public final Path folder;
-  public final Path scratch;
+  public final Path temporary;
   public BackupFormat form =
       BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
   public Optional<Path> caKey = SampleSnapshots.KEY;
@@ -79,7 +79,7 @@ public final class Bench {
   private Bench(Path dir, ManualTiming timing, String data) {
     this.timing = timing;
     folder = dir.resolve("store");
-    scratch = dir.resolve(data);
+    temporary = dir.resolve(data);
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class Bench {
         interval,
         form,
         caKey,
-        new NodeFiles(scratch),
+        new NodeFiles(temporary),
         FakeEtcd.ENDPOINT,
         testRestoreInterval,
         retention,
@@ -124,7 +124,7 @@ public final class Bench {
         false,
         Duration.ZERO,
         companion,
-        new NodeFiles(scratch).database(),
+        new NodeFiles(temporary).database(),
         restoreFrom,
         controlPlane,
         InheritedEncryption.DECIDED);

@@ -43,10 +43,10 @@ public final class FakeRestore implements EtcdRestoreStub {
   }
 
   @Override
-  public Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException {
+  public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
     look(database);
     running++;
-    return new Scratch() {
+    return new TemporaryEtcd() {
       @Override
       public String endpoint() {
         return FakeEtcd.ENDPOINT;

@@ -23,7 +23,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
 
   private final CtlEtcd own;
   private final Path dir;
-  private CtlEtcd scratch;
+  private CtlEtcd temporary;
 
   public RealParts(CtlEtcd own, Path dir) {
     this.own = own;
@@ -31,7 +31,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
   }
 
   private CtlEtcd at(String endpoint) {
-    return scratch != null && endpoint.equals(scratch.endpoint) ? scratch : own;
+    return temporary != null && endpoint.equals(temporary.endpoint) ? temporary : own;
   }
 
   @Override
@@ -81,7 +81,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
   }
 
   @Override
-  public Scratch scratch(Path database, boolean hashed, Path workDir) throws E2dException {
+  public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
     restore(
         new Order(
             database,
@@ -97,19 +97,19 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
             0,
             Optional.empty()));
     try {
-      scratch = new CtlEtcd(workDir, dir, false);
+      temporary = new CtlEtcd(workDir, dir, false);
     } catch (IOException e) {
       throw new AssertionError(e);
     }
-    return new Scratch() {
+    return new TemporaryEtcd() {
       @Override
       public String endpoint() {
-        return scratch.endpoint;
+        return temporary.endpoint;
       }
 
       @Override
       public void close() {
-        scratch.close();
+        temporary.close();
       }
     };
   }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.List;
 
-/** Appends committed requests to the log of a scratch etcd. This is not safe against a crash. */
+/** Appends committed requests to the log of a temporary etcd. This is not safe against a crash. */
 public final class RequestAppender {
   private RequestAppender() {}
 

@@ -22,7 +22,7 @@ import sh.crit.e2d.common.bbolt.EntrySink;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
@@ -36,8 +36,8 @@ import sh.crit.e2d.internal.etcd.restore.KnownLeases;
  *
  * <p>The bucket {@code key} is a log that is sorted by revision, and so are the changes. The writer
  * indexes the backup's keys in a mapped file, checks each change against that index, and copies the
- * records into a new file. Whether a database is left to a scratch etcd must not depend on a node's
- * heap, because the two ways keep different leases without keys.
+ * records into a new file. Whether a database is left to a temporary etcd must not depend on a
+ * node's heap, because the two ways keep different leases without keys.
  */
 public final class DirectWriter implements DatabaseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(DirectWriter.class);
@@ -237,7 +237,7 @@ public final class DirectWriter implements DatabaseWriter {
 
   /** Returns false if the database is too large with its old revisions. */
   private boolean write(Path to, ShareDone done) throws IOException, CorruptDataException {
-    try (ScratchFile file = files.named(to)) {
+    try (TemporaryFile file = files.named(to)) {
       BoltWriter out =
           new BoltWriter(new BufferedOutputStream(file, WorkFiles.BUFFER), source.pageSize());
       for (String name : base.names()) {
@@ -311,7 +311,7 @@ public final class DirectWriter implements DatabaseWriter {
     }
     usable = false;
     try {
-      ScratchFile.stopIfInterrupted();
+      TemporaryFile.stopIfInterrupted();
       work.run();
       usable = true;
     } catch (IOException | UncheckedIOException | CorruptDataException | InternalError e) {

@@ -2,7 +2,7 @@ package sh.crit.e2d.etcd.restore.internal.writer;
 
 import java.io.IOException;
 import java.nio.LongBuffer;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 
 /** An array of numbers in a mapped file, so that the kernel decides how much of it is in memory. */
 final class DiskArray implements AutoCloseable {
@@ -11,7 +11,7 @@ final class DiskArray implements AutoCloseable {
 
   private static final int MASK = (1 << SHIFT) - 1;
 
-  private final ScratchFile file;
+  private final TemporaryFile file;
   private final LongBuffer[] parts;
 
   DiskArray(WorkFiles files, long length) throws IOException {
@@ -19,7 +19,7 @@ final class DiskArray implements AutoCloseable {
   }
 
   /** Takes over a file of big-endian numbers. */
-  DiskArray(ScratchFile file) throws IOException {
+  DiskArray(TemporaryFile file) throws IOException {
     this.file = file;
     long length = file.size() / Long.BYTES;
     parts = new LongBuffer[(int) ((length + MASK) >> SHIFT)];
@@ -31,8 +31,8 @@ final class DiskArray implements AutoCloseable {
   }
 
   /** Writes the zeros, so that a full disk is an error here and not a fault at a later access. */
-  private static ScratchFile zeros(WorkFiles files, long length) throws IOException {
-    ScratchFile file = files.unnamed();
+  private static TemporaryFile zeros(WorkFiles files, long length) throws IOException {
+    TemporaryFile file = files.unnamed();
     byte[] zeros = new byte[WorkFiles.BUFFER];
     for (long rest = length * Long.BYTES; rest > 0; rest -= zeros.length) {
       file.write(zeros, 0, (int) Math.min(rest, zeros.length));

@@ -5,7 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
  * Sorts keys by their leases and then by name, on the disk. An entry is a lease, the lengths of a
@@ -17,7 +17,7 @@ final class ExpiredKeys {
   private static final int KEY = 3;
 
   private final WorkFiles files;
-  private final ScratchFile file;
+  private final TemporaryFile file;
   private final DataOutputStream out;
   private long count;
 

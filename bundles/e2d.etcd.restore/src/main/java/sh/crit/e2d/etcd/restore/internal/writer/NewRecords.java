@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.bbolt.EntrySink;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Delete;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
@@ -21,7 +21,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 final class NewRecords {
   private static final int LENGTHS = 2 * Integer.BYTES;
 
-  private final ScratchFile file;
+  private final TemporaryFile file;
   private final CodedOutputStream out;
 
   /** Takes keys and values without another copy. */

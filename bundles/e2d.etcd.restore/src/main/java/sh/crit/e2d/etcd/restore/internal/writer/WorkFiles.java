@@ -7,40 +7,40 @@ import java.util.ArrayList;
 import java.util.List;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 
 /** The temporary files of one writer, which end together. */
 final class WorkFiles implements AutoCloseable {
   /** The most that is read or written at once. It fits the CPU's cache. */
   static final int BUFFER = 128 << 10;
 
-  private final ScratchFile.Disk disk;
-  private final List<ScratchFile> files = new ArrayList<>();
+  private final TemporaryFile.Disk disk;
+  private final List<TemporaryFile> files = new ArrayList<>();
 
   WorkFiles(Path directory, FreeSpace space, boolean gentle) {
     // Only a restore test is gentle.
-    disk = new ScratchFile.Disk(new DiskReserve(directory, space, 0, !gentle), gentle);
+    disk = new TemporaryFile.Disk(new DiskReserve(directory, space, 0, !gentle), gentle);
   }
 
   Duration waited() {
-    return Duration.ofNanos(files.stream().mapToLong(ScratchFile::waitedNanos).sum());
+    return Duration.ofNanos(files.stream().mapToLong(TemporaryFile::waitedNanos).sum());
   }
 
-  ScratchFile unnamed() throws IOException {
+  TemporaryFile unnamed() throws IOException {
     return added(disk.unnamed());
   }
 
-  ScratchFile named(Path name) throws IOException {
+  TemporaryFile named(Path name) throws IOException {
     return added(disk.named(name));
   }
 
-  private ScratchFile added(ScratchFile file) {
+  private TemporaryFile added(TemporaryFile file) {
     files.add(file);
     return file;
   }
 
   @Override
   public void close() {
-    files.forEach(ScratchFile::close);
+    files.forEach(TemporaryFile::close);
   }
 }

@@ -13,7 +13,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.PositionedInput;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.spi.storage.Store;
@@ -57,7 +57,7 @@ public final class ChunkFile implements AutoCloseable {
       throw new IOException("there is not enough free space");
     }
     if (file == null) {
-      file = ScratchFile.openUnnamed(directory);
+      file = TemporaryFile.openUnnamed(directory);
     }
     return free.isEmpty() ? blocks++ : free.pop();
   }

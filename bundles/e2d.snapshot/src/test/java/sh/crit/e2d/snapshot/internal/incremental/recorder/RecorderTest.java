@@ -451,9 +451,9 @@ class RecorderTest {
       Path to = dir.resolve("unpacked-" + number++);
       bench.node().service().unpack("", state.getKey(), to, line -> {});
       Path database = to.resolve("member/snap/db");
-      try (EtcdRestore.Scratch scratch =
-          bench.restore.scratch(database, false, dir.resolve("look"))) {
-        assertEquals(state.getValue(), LiveEtcd.stateOf(scratch.endpoint()));
+      try (EtcdRestore.TemporaryEtcd temporary =
+          bench.restore.temporary(database, false, dir.resolve("look"))) {
+        assertEquals(state.getValue(), LiveEtcd.stateOf(temporary.endpoint()));
       }
     }
     Instant early = Instant.now().minus(Duration.ofDays(1));

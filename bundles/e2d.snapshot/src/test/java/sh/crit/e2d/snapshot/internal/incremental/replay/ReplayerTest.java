@@ -36,7 +36,7 @@ import sh.crit.e2d.storage.file.internal.FileStorage;
 class ReplayerTest {
   @TempDir Path dir;
   private DeltaBench bench;
-  private EtcdRestore.Scratch scratch;
+  private EtcdRestore.TemporaryEtcd temporary;
   private Point point;
   private long begin;
   private long lease;
@@ -54,26 +54,26 @@ class ReplayerTest {
     recorder.end();
     point = new Point(bench.chain(), begin + 2, true);
     boolean hashed = bench.node().offers().fetch(base, dir.resolve("base")).hashed();
-    scratch = bench.restore.scratch(dir.resolve("base"), hashed, dir.resolve("scratch"));
+    temporary = bench.restore.temporary(dir.resolve("base"), hashed, dir.resolve("scratch"));
   }
 
   @AfterEach
   void stop() {
-    scratch.close();
+    temporary.close();
     bench.close();
   }
 
   private ErrorCode failureOf(LongConsumer progress) throws E2dException {
     Replayer replayer = new Replayer(bench.chunks(), new ChunkCopies(bench.chunks()));
-    ScratchReplay inEtcd =
-        new ScratchReplay(replayer, bench.client.cluster(), bench.client.changes());
+    TemporaryEtcdReplay inEtcd =
+        new TemporaryEtcdReplay(replayer, bench.client.cluster(), bench.client.changes());
     try (Store store = new FileStorage().open(bench.url())) {
       return assertThrows(
               E2dException.class,
               () ->
                   inEtcd.replay(
                       new Replayer.Job(store, point, dir, Replay.LATEST_TTL, progress),
-                      scratch.endpoint(),
+                      temporary.endpoint(),
                       () -> true))
           .code();
     }
@@ -85,7 +85,9 @@ class ReplayerTest {
     try (ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       var leases =
           LeaseGrpc.newBlockingStub(
-              channels.open(scratch.endpoint(), Deadline.after(Duration.ofSeconds(20))).channel());
+              channels
+                  .open(temporary.endpoint(), Deadline.after(Duration.ofSeconds(20)))
+                  .channel());
       LongConsumer stall =
           revision -> {
             if (revision == begin + 1) {

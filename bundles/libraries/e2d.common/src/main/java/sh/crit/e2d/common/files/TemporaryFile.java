@@ -15,7 +15,7 @@ import java.util.Optional;
  * A temporary file on a disk that etcd may be using. Writing appends to it. An interrupt of the
  * thread ends its work with an exception. One thread at a time may use it.
  */
-public final class ScratchFile extends OutputStream {
+public final class TemporaryFile extends OutputStream {
   /** After so many bytes, the free space is checked, and a gentle file waits for the disk. */
   private static final long STEP = 16 << 20;
 
@@ -35,19 +35,19 @@ public final class ScratchFile extends OutputStream {
    */
   public record Disk(DiskReserve reserve, boolean gentle) {
     /** Creates a file without a name. */
-    public ScratchFile unnamed() throws IOException {
-      return new ScratchFile(this, Optional.empty(), openUnnamed(reserve.directory()));
+    public TemporaryFile unnamed() throws IOException {
+      return new TemporaryFile(this, Optional.empty(), openUnnamed(reserve.directory()));
     }
 
     /** Creates a file that only its owner can read, in place of one that was left there. */
-    public ScratchFile named(Path name) throws IOException {
+    public TemporaryFile named(Path name) throws IOException {
       Files.deleteIfExists(name);
       Files.createFile(name, Permissions.OWNER_FILE);
-      return new ScratchFile(this, Optional.of(name), new RandomAccessFile(name.toFile(), "rw"));
+      return new TemporaryFile(this, Optional.of(name), new RandomAccessFile(name.toFile(), "rw"));
     }
   }
 
-  private ScratchFile(Disk disk, Optional<Path> name, RandomAccessFile file) {
+  private TemporaryFile(Disk disk, Optional<Path> name, RandomAccessFile file) {
     this.disk = disk;
     this.name = name;
     this.file = file;
@@ -160,7 +160,7 @@ public final class ScratchFile extends OutputStream {
       }
       file.setLength(0);
     } catch (IOException e) {
-      System.getLogger(ScratchFile.class.getName())
+      System.getLogger(TemporaryFile.class.getName())
           .log(System.Logger.Level.DEBUG, "the space of a temporary file is freed later", e);
     }
   }

@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Records for later appliances where scratch etcds were, in one file for each with its work
+ * Records for later appliances where temporary etcds were, in one file for each with its work
  * directory. The file is written before anything else is created and deleted after everything else.
  */
-final class ScratchRegister {
-  private static final Logger LOGGER = LoggerFactory.getLogger(ScratchRegister.class);
+final class TemporaryEtcdRegister {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRegister.class);
 
   private final Path directory;
 
@@ -29,7 +29,7 @@ final class ScratchRegister {
    *
    * @param directory of the register, created when first needed
    */
-  ScratchRegister(Path directory) {
+  TemporaryEtcdRegister(Path directory) {
     this.directory = directory;
   }
 
@@ -51,7 +51,7 @@ final class ScratchRegister {
   /**
    * Removes what earlier appliances have left. What cannot be removed stays in the register.
    *
-   * @param inUse entries of scratch etcds of this appliance
+   * @param inUse entries of temporary etcds of this appliance
    */
   void tidy(Set<Path> inUse) {
     try {
@@ -74,7 +74,7 @@ final class ScratchRegister {
       String text = Files.readString(entry, StandardCharsets.UTF_8);
       // The appliance was killed between creating and writing the file, so nothing else exists.
       if (!text.isEmpty()) {
-        new ScratchFiles(Path.of(text)).remove();
+        new TemporaryFiles(Path.of(text)).remove();
         LOGGER.atInfo().addKeyValue("directory", text).log("removed a temporary etcd left behind");
       }
       unregister(entry);

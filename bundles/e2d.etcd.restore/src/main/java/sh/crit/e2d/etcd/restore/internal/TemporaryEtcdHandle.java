@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.TemporaryEtcd;
 
-/** A scratch etcd with its process and files. Safe for use by several threads. */
-final class ScratchHandle implements Scratch {
-  private static final Logger LOGGER = LoggerFactory.getLogger(ScratchHandle.class);
+/** A temporary etcd with its process and files. Safe for use by several threads. */
+final class TemporaryEtcdHandle implements TemporaryEtcd {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdHandle.class);
 
-  private final ScratchFiles files;
+  private final TemporaryFiles files;
   private final Runnable gone;
-  private Optional<ScratchProcess> process = Optional.empty();
+  private Optional<TemporaryEtcdProcess> process = Optional.empty();
   private boolean closed;
 
   /**
@@ -21,28 +21,28 @@ final class ScratchHandle implements Scratch {
    *
    * @param gone called once when nothing is left
    */
-  ScratchHandle(ScratchFiles files, Runnable gone) {
+  TemporaryEtcdHandle(TemporaryFiles files, Runnable gone) {
     this.files = files;
     this.gone = gone;
   }
 
-  ScratchFiles files() {
+  TemporaryFiles files() {
     return files;
   }
 
   /** Takes ownership of the process, which replaces one that has ended. */
-  synchronized void attach(ScratchProcess started) throws IOException {
+  synchronized void attach(TemporaryEtcdProcess started) throws IOException {
     if (closed) {
       started.end();
       throw new IOException("e2d is stopping or has a new configuration");
     }
-    process.ifPresent(ScratchProcess::end);
+    process.ifPresent(TemporaryEtcdProcess::end);
     process = Optional.of(started);
   }
 
   @Override
   public synchronized String endpoint() {
-    return process.map(ScratchProcess::endpoint).orElseThrow();
+    return process.map(TemporaryEtcdProcess::endpoint).orElseThrow();
   }
 
   /**
@@ -61,7 +61,7 @@ final class ScratchHandle implements Scratch {
       return;
     }
     closed = true;
-    process.ifPresent(ScratchProcess::end);
+    process.ifPresent(TemporaryEtcdProcess::end);
     try {
       files.remove();
       gone.run();

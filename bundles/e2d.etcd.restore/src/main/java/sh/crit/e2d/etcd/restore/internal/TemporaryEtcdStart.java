@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
-/** Creates a scratch etcd that serves a database. */
-final class ScratchStart {
+/** Creates a temporary etcd that serves a database. */
+final class TemporaryEtcdStart {
   private static final String NO_SYNC = "--unsafe-no-fsync";
   private static final int ATTEMPTS = 3;
 
@@ -47,7 +47,7 @@ final class ScratchStart {
   private final BinaryLocator etcd;
   private final MemberRestorer restorer;
 
-  ScratchStart(BinaryLocator etcd, MemberRestorer restorer) {
+  TemporaryEtcdStart(BinaryLocator etcd, MemberRestorer restorer) {
     this.etcd = etcd;
     this.restorer = restorer;
   }
@@ -58,21 +58,21 @@ final class ScratchStart {
    * @throws E2dException as {@link MemberRestorer#restore}; SNAPSHOT_DAMAGED also when etcd refuses
    *     what the tool has accepted; FAILED when it stops working before it serves
    */
-  void serve(Path database, boolean hashed, Pace pace, ScratchHandle scratch)
+  void serve(Path database, boolean hashed, Pace pace, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
     EtcdBinary binary = etcd.locate(ClusterVersion.of(database));
     if (binary.version().atLeast(3, 6)) {
       binary.mustRun("the backup", StorageVersion.of(database));
     }
-    ScratchFiles files = scratch.files();
-    String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
+    TemporaryFiles files = temporary.files();
+    String peerUrl = "https://127.0.0.1:" + TemporaryEtcdProcess.freePort();
     restorer.restore(
         new Order(
             database,
             hashed,
             files.data(),
-            ScratchProcess.NAME,
-            List.of(new Ballot.InitialMember(ScratchProcess.NAME, peerUrl)),
+            TemporaryEtcdProcess.NAME,
+            List.of(new Ballot.InitialMember(TemporaryEtcdProcess.NAME, peerUrl)),
             token(),
             0,
             Duration.ZERO,
@@ -83,7 +83,7 @@ final class ScratchStart {
     PemFiles pem = OwnEtcds.files(files.workDir());
     List<String> command = command(binary, pace, files.workDir());
     long size = Files.size(database);
-    for (int attempt = 1; !serves(command, peerUrl, pem, size, scratch); attempt++) {
+    for (int attempt = 1; !serves(command, peerUrl, pem, size, temporary); attempt++) {
       if (attempt == ATTEMPTS) {
         throw failure(
             ErrorCode.ADDRESS_IN_USE, database, "its ports were taken " + ATTEMPTS + " times");
@@ -92,13 +92,14 @@ final class ScratchStart {
   }
 
   /** Serves an etcd without data. */
-  void serveEmpty(ScratchHandle scratch) throws E2dException, IOException, InterruptedException {
-    Path workDir = scratch.files().workDir();
+  void serveEmpty(TemporaryEtcdHandle temporary)
+      throws E2dException, IOException, InterruptedException {
+    Path workDir = temporary.files().workDir();
     List<String> command =
         List.of(
             etcd.locate().path().toString(), "--heartbeat-interval=10", "--election-timeout=100");
     for (int attempt = 1;
-        !serves(command, ABSENT.peerUrl(), OwnEtcds.files(workDir), 0, scratch);
+        !serves(command, ABSENT.peerUrl(), OwnEtcds.files(workDir), 0, temporary);
         attempt++) {
       if (attempt == ATTEMPTS) {
         throw failure(
@@ -111,18 +112,18 @@ final class ScratchStart {
    * Restores the database, and has etcd apply a backlog to it. That etcd has no quorum, so it ends
    * no lease and makes no revision of its own.
    */
-  void apply(Path database, Backlog backlog, ScratchHandle scratch)
+  void apply(Path database, Backlog backlog, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
-    ScratchFiles files = scratch.files();
-    String peerUrl = "https://127.0.0.1:" + ScratchProcess.freePort();
+    TemporaryFiles files = temporary.files();
+    String peerUrl = "https://127.0.0.1:" + TemporaryEtcdProcess.freePort();
     List<Ballot.InitialMember> voters =
-        List.of(new Ballot.InitialMember(ScratchProcess.NAME, peerUrl), ABSENT);
+        List.of(new Ballot.InitialMember(TemporaryEtcdProcess.NAME, peerUrl), ABSENT);
     restorer.restore(
         new Order(
             database,
             false,
             files.data(),
-            ScratchProcess.NAME,
+            TemporaryEtcdProcess.NAME,
             voters,
             token(),
             0,
@@ -137,14 +138,14 @@ final class ScratchStart {
     } catch (CorruptDataException e) {
       throw new IOException(e.getMessage(), e);
     }
-    ScratchProcess process =
-        ScratchProcess.start(
+    TemporaryEtcdProcess process =
+        TemporaryEtcdProcess.start(
             applyingCommand(database, files.workDir()),
             files,
             peerUrl,
             OwnEtcds.files(files.workDir()),
             Math.max(SMALLEST_QUOTA, 2 * Files.size(database)));
-    scratch.attach(process);
+    temporary.attach(process);
     while (Backlog.appliedIndex(files.database()) < last) {
       if (process.endsSoon()) {
         EtcdExit exit = ExitDiagnosis.explain(files.log(), process.exitCode());
@@ -193,12 +194,13 @@ final class ScratchStart {
    * help.
    */
   private static boolean serves(
-      List<String> command, String peerUrl, PemFiles pem, long size, ScratchHandle scratch)
+      List<String> command, String peerUrl, PemFiles pem, long size, TemporaryEtcdHandle temporary)
       throws E2dException, IOException, InterruptedException {
-    ScratchFiles files = scratch.files();
-    ScratchProcess process =
-        ScratchProcess.start(command, files, peerUrl, pem, Math.max(SMALLEST_QUOTA, 2 * size));
-    scratch.attach(process);
+    TemporaryFiles files = temporary.files();
+    TemporaryEtcdProcess process =
+        TemporaryEtcdProcess.start(
+            command, files, peerUrl, pem, Math.max(SMALLEST_QUOTA, 2 * size));
+    temporary.attach(process);
     if (process.awaitServing()) {
       return true;
     }

@@ -13,7 +13,7 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.common.files.ScratchFile;
+import sh.crit.e2d.common.files.TemporaryFile;
 
 /**
  * The place of the temporary files from which the history is read. It holds nothing else.
@@ -23,8 +23,8 @@ import sh.crit.e2d.common.files.ScratchFile;
  *
  * <p>A reading fails rather than take the last 256 MiB of the disk.
  */
-record ScratchDirectory(Path path, FreeSpace space) {
-  private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
+record TemporaryDirectory(Path path, FreeSpace space) {
+  private static final Logger LOG = LoggerFactory.getLogger(TemporaryDirectory.class);
   private static final String OPERATION = "past.scratch";
 
   /** Deletes what a killed process has left. */
@@ -37,20 +37,20 @@ record ScratchDirectory(Path path, FreeSpace space) {
   }
 
   /** Creates a file that only its owner can read, if there is space for so many bytes. */
-  ScratchFile named(long bytes) throws IOException {
-    ScratchFile.Disk disk = disk(bytes);
+  TemporaryFile named(long bytes) throws IOException {
+    TemporaryFile.Disk disk = disk(bytes);
     disk.reserve().require(bytes, 0);
     return disk.named(path.resolve(UUID.randomUUID() + ".tmp"));
   }
 
   /** Creates a file without a name. A small one is allowed on a disk that is nearly full. */
-  ScratchFile unnamed() throws IOException {
+  TemporaryFile unnamed() throws IOException {
     return disk(0).unnamed();
   }
 
-  private ScratchFile.Disk disk(long database) throws IOException {
+  private TemporaryFile.Disk disk(long database) throws IOException {
     Files.createDirectories(path, Permissions.OWNER_DIRECTORY);
-    return new ScratchFile.Disk(new DiskReserve(path, space, database, false), true);
+    return new TemporaryFile.Disk(new DiskReserve(path, space, database, false), true);
   }
 
   E2dException failure(IOException e) {

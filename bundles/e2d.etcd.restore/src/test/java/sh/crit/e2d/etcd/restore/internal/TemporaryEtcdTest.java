@@ -24,13 +24,13 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.TemporaryEtcd;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
-/** A scratch etcd serves the content of a backup, and leaves nothing behind in any case. */
+/** A temporary etcd serves the content of a backup, and leaves nothing behind in any case. */
 @Tag("long")
-class ScratchTest {
+class TemporaryEtcdTest {
   private static final Duration TIME = Duration.ofSeconds(30);
 
   @TempDir static Path shared;
@@ -91,7 +91,7 @@ class ScratchTest {
 
   private E2dException assertRefused(ErrorCode code, Path database, boolean hashed) {
     E2dException refusal =
-        assertThrows(E2dException.class, () -> restorer.scratch(database, hashed, work()));
+        assertThrows(E2dException.class, () -> restorer.temporary(database, hashed, work()));
     assertEquals(code, refusal.code(), refusal.getMessage());
     assertEquals(1, refusal.getMessage().lines().count(), refusal.getMessage());
     return refusal;
@@ -99,10 +99,11 @@ class ScratchTest {
 
   @Test
   void servesTheBackupAndLeavesNothing() throws Exception {
-    try (Scratch scratch = restorer.scratch(snapshot, true, work())) {
-      assertTrue(scratch.endpoint().startsWith("https://127.0.0.1:"));
-      assertEquals(stored, EtcdTools.content(scratch.endpoint()));
-      assertEquals("/key/last\nlast\n", EtcdTools.etcdctl(scratch.endpoint(), "get", "/key/last"));
+    try (TemporaryEtcd temporary = restorer.temporary(snapshot, true, work())) {
+      assertTrue(temporary.endpoint().startsWith("https://127.0.0.1:"));
+      assertEquals(stored, EtcdTools.content(temporary.endpoint()));
+      assertEquals(
+          "/key/last\nlast\n", EtcdTools.etcdctl(temporary.endpoint(), "get", "/key/last"));
       assertEquals(1, running().size());
       assertRefused(ErrorCode.PRECONDITION_FAILED, snapshot, true);
       assertEquals(1, running().size(), "the running one is not disturbed");
@@ -112,8 +113,8 @@ class ScratchTest {
 
   @Test
   void twoRunSideBySideAndEndWithTheService() throws Exception {
-    Scratch first = restorer.scratch(snapshot, true, work());
-    Scratch second = restorer.scratch(snapshot, true, second());
+    TemporaryEtcd first = restorer.temporary(snapshot, true, work());
+    TemporaryEtcd second = restorer.temporary(snapshot, true, second());
     assertNotEquals(first.endpoint(), second.endpoint());
     assertNotEquals(EtcdTools.clusterId(first.endpoint()), EtcdTools.clusterId(second.endpoint()));
     restorer.close();
@@ -164,9 +165,9 @@ class ScratchTest {
                 + once
                 + "\necho 'listen tcp 127.0.0.1:1: bind: address already in use' >&2\nexit 1");
     restorer = RestoreBench.restorer(node(), tools, path -> FreeSpace.UNKNOWN);
-    try (Scratch scratch = restorer.scratch(snapshot, true, work())) {
+    try (TemporaryEtcd temporary = restorer.temporary(snapshot, true, work())) {
       assertTrue(Files.exists(once));
-      assertEquals(stored, EtcdTools.content(scratch.endpoint()));
+      assertEquals(stored, EtcdTools.content(temporary.endpoint()));
     }
     assertNothingLeft();
   }
@@ -180,7 +181,8 @@ class ScratchTest {
     Thread caller =
         new Thread(() ->
             seen.set(
-                assertThrows(E2dException.class, () -> restorer.scratch(snapshot, true, work()))));
+                assertThrows(
+                    E2dException.class, () -> restorer.temporary(snapshot, true, work()))));
     caller.start();
     await().atMost(Duration.ofMinutes(2)).until(() -> Files.exists(begun) && Files.size(begun) > 1);
     long pid = Long.parseLong(Files.readString(begun).strip());
@@ -226,7 +228,7 @@ class ScratchTest {
   }
 
   @Test
-  void theNextScratchEtcdCleansUpAfterAKilledAppliance() throws Exception {
+  void theNextTemporaryEtcdCleansUpAfterAKilledAppliance() throws Exception {
     leaveBehind();
     long before = running().get(0).pid();
     // A leftover process is found in the same place without its record and the register.
@@ -235,15 +237,15 @@ class ScratchTest {
       Files.delete(node().resolve("e2d/scratch").resolve(entry));
     }
     try (EtcdRestorer next = RestoreBench.restorer(node());
-        Scratch scratch = next.scratch(snapshot, true, work())) {
-      assertEquals(stored, EtcdTools.content(scratch.endpoint()));
+        TemporaryEtcd temporary = next.temporary(snapshot, true, work())) {
+      assertEquals(stored, EtcdTools.content(temporary.endpoint()));
       assertEquals(1, running().size());
       assertNotEquals(before, running().get(0).pid());
     }
     assertNothingLeft();
   }
 
-  /** Starts a scratch etcd in a JVM of its own, and kills that JVM. */
+  /** Starts a temporary etcd in a JVM of its own, and kills that JVM. */
   private void leaveBehind() throws Exception {
     Process owner =
         new ProcessBuilder(
@@ -251,7 +253,7 @@ class ScratchTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "-De2d.etcd.dir=" + EtcdBinaries.provided().directory(),
-                ScratchOwner.class.getName(),
+                TemporaryEtcdOwner.class.getName(),
                 node().toString(),
                 snapshot.toString(),
                 work().toString())
@@ -259,10 +261,11 @@ class ScratchTest {
             .start();
     StringBuilder said = new StringBuilder();
     int next;
-    while (said.indexOf(ScratchOwner.READY) < 0 && (next = owner.getInputStream().read()) >= 0) {
+    while (said.indexOf(TemporaryEtcdOwner.READY) < 0
+        && (next = owner.getInputStream().read()) >= 0) {
       said.append((char) next);
     }
     owner.destroyForcibly().waitFor();
-    assertTrue(said.indexOf(ScratchOwner.READY) >= 0, said.toString());
+    assertTrue(said.indexOf(TemporaryEtcdOwner.READY) >= 0, said.toString());
   }
 }

@@ -22,7 +22,7 @@ import sh.crit.e2d.transport.http.EtcdPage;
  * An etcd of one member on loopback that accepts only this process, no other user of the machine.
  * It ends with a Ctrl-C to the appliance, and by {@link #end}.
  */
-final class ScratchProcess {
+final class TemporaryEtcdProcess {
   static final String NAME = "scratch";
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 50;
@@ -40,7 +40,7 @@ final class ScratchProcess {
 
   private final SSLSocketFactory tls;
 
-  private ScratchProcess(Process process, String endpoint, SSLSocketFactory tls) {
+  private TemporaryEtcdProcess(Process process, String endpoint, SSLSocketFactory tls) {
     this.process = process;
     this.watchdog = Watchdog.of(process, Watchdog.PATIENCE);
     this.endpoint = endpoint;
@@ -55,8 +55,8 @@ final class ScratchProcess {
    * @param pem the certificate that it presents, and the only one that it trusts
    * @param quota maximum size of its database in bytes
    */
-  static ScratchProcess start(
-      List<String> etcd, ScratchFiles files, String peerUrl, PemFiles pem, long quota)
+  static TemporaryEtcdProcess start(
+      List<String> etcd, TemporaryFiles files, String peerUrl, PemFiles pem, long quota)
       throws E2dException, IOException {
     SSLSocketFactory tls = tls(pem);
     String endpoint = "https://127.0.0.1:" + freePort();
@@ -88,7 +88,7 @@ final class ScratchProcess {
             .redirectErrorStream(true)
             .redirectOutput(files.log().toFile());
     ChildEnvironment.isolate(builder);
-    ScratchProcess started = new ScratchProcess(builder.start(), endpoint, tls);
+    TemporaryEtcdProcess started = new TemporaryEtcdProcess(builder.start(), endpoint, tls);
     OwnEtcds.add(endpoint, pem);
     started.record(files.pid());
     return started;

@@ -12,18 +12,18 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 
-/** Runs scratch etcds, and ends those that an earlier appliance has left. */
-final class ScratchRunner implements AutoCloseable {
-  private static final Logger LOGGER = LoggerFactory.getLogger(ScratchRunner.class);
+/** Runs temporary etcds, and ends those that an earlier appliance has left. */
+final class TemporaryEtcdRunner implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRunner.class);
   private static final String OPERATION = "etcd.scratch";
 
-  private final ScratchStart start;
-  private final ScratchRegister register;
+  private final TemporaryEtcdStart start;
+  private final TemporaryEtcdRegister register;
 
-  /** The running scratch etcds by their entry in the register. */
-  private final Map<Path, ScratchHandle> running = new ConcurrentHashMap<>();
+  /** The running temporary etcds by their entry in the register. */
+  private final Map<Path, TemporaryEtcdHandle> running = new ConcurrentHashMap<>();
 
-  ScratchRunner(ScratchStart start, ScratchRegister register) {
+  TemporaryEtcdRunner(TemporaryEtcdStart start, TemporaryEtcdRegister register) {
     this.start = start;
     this.register = register;
   }
@@ -33,44 +33,47 @@ final class ScratchRunner implements AutoCloseable {
     register.tidy(running.keySet());
   }
 
-  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#scratch}. */
-  ScratchHandle run(Path database, boolean hashed, Path workDir, Pace pace) throws E2dException {
-    ScratchHandle scratch = open(workDir, empty -> start.serve(database, hashed, pace, empty));
+  /** See {@link sh.crit.e2d.internal.etcd.restore.EtcdRestore#temporary}. */
+  TemporaryEtcdHandle run(Path database, boolean hashed, Path workDir, Pace pace)
+      throws E2dException {
+    TemporaryEtcdHandle temporary =
+        open(workDir, empty -> start.serve(database, hashed, pace, empty));
     LOGGER
         .atInfo()
         .addKeyValue("database", database)
-        .addKeyValue("endpoint", scratch.endpoint())
+        .addKeyValue("endpoint", temporary.endpoint())
         .log("a temporary etcd serves a restored database");
-    return scratch;
+    return temporary;
   }
 
-  /** Returns a scratch etcd that has applied a backlog to a copy of a database, and has ended. */
-  ScratchHandle apply(Path database, Backlog backlog, Path workDir) throws E2dException {
+  /** Returns a temporary etcd that has applied a backlog to a copy of a database, and has ended. */
+  TemporaryEtcdHandle apply(Path database, Backlog backlog, Path workDir) throws E2dException {
     return open(workDir, empty -> start.apply(database, backlog, empty));
   }
 
-  ScratchHandle runEmpty(Path workDir) throws E2dException {
+  TemporaryEtcdHandle runEmpty(Path workDir) throws E2dException {
     return open(workDir, start::serveEmpty);
   }
 
   private interface Use {
-    void begin(ScratchHandle scratch) throws E2dException, IOException, InterruptedException;
+    void begin(TemporaryEtcdHandle temporary)
+        throws E2dException, IOException, InterruptedException;
   }
 
-  private ScratchHandle open(Path workDir, Use use) throws E2dException {
-    ScratchFiles files = new ScratchFiles(workDir);
+  private TemporaryEtcdHandle open(Path workDir, Use use) throws E2dException {
+    TemporaryFiles files = new TemporaryFiles(workDir);
     try {
-      ScratchHandle scratch = enter(files);
+      TemporaryEtcdHandle temporary = enter(files);
       boolean serves = false;
       try {
-        use.begin(scratch);
+        use.begin(temporary);
         serves = true;
       } finally {
         if (!serves) {
-          scratch.close();
+          temporary.close();
         }
       }
-      return scratch;
+      return temporary;
     } catch (FileAlreadyExistsException e) {
       throw failure(ErrorCode.PRECONDITION_FAILED, files, "it is not empty", e);
     } catch (IOException e) {
@@ -86,7 +89,7 @@ final class ScratchRunner implements AutoCloseable {
   }
 
   /** Registers the directory first, so that a later appliance finds everything that is created. */
-  private synchronized ScratchHandle enter(ScratchFiles files) throws IOException {
+  private synchronized TemporaryEtcdHandle enter(TemporaryFiles files) throws IOException {
     tidy();
     boolean inUse = running.values().stream().anyMatch(handle -> handle.files().equals(files));
     if (!inUse) {
@@ -94,7 +97,7 @@ final class ScratchRunner implements AutoCloseable {
       files.remove();
     }
     Path entry = register.enter(files.workDir());
-    ScratchHandle handle = new ScratchHandle(files, () -> leave(entry));
+    TemporaryEtcdHandle handle = new TemporaryEtcdHandle(files, () -> leave(entry));
     try {
       files.create();
     } catch (IOException e) {
@@ -114,14 +117,14 @@ final class ScratchRunner implements AutoCloseable {
     running.remove(entry);
   }
 
-  /** Ends the running scratch etcds. */
+  /** Ends the running temporary etcds. */
   @Override
   public void close() {
-    running.values().forEach(ScratchHandle::close);
+    running.values().forEach(TemporaryEtcdHandle::close);
   }
 
   private static E2dException failure(
-      ErrorCode code, ScratchFiles files, String what, Exception cause) {
+      ErrorCode code, TemporaryFiles files, String what, Exception cause) {
     return new E2dException(
         code, OPERATION, files.workDir().toString(), files.workDir() + ": " + what, cause);
   }

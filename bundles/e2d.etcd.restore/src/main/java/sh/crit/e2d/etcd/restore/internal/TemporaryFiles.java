@@ -14,15 +14,15 @@ import sh.crit.e2d.etcd.internal.program.ProcessTable;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**
- * The files of one scratch etcd. The directory has a marker file; a directory without it is never
+ * The files of one temporary etcd. The directory has a marker file; a directory without it is never
  * deleted.
  *
  * @param workDir absolute
  */
-record ScratchFiles(Path workDir) {
+record TemporaryFiles(Path workDir) {
   private static final String MARK = "e2d-scratch";
 
-  ScratchFiles {
+  TemporaryFiles {
     workDir = workDir.toAbsolutePath().normalize();
   }
 
@@ -64,7 +64,7 @@ record ScratchFiles(Path workDir) {
     Files.createFile(mark(), Permissions.OWNER_FILE);
   }
 
-  /** Whether this is the directory of a scratch etcd. */
+  /** Whether this is the directory of a temporary etcd. */
   boolean isOurs() throws IOException {
     return Files.isDirectory(workDir, LinkOption.NOFOLLOW_LINKS) && FileTree.exists(mark());
   }

@@ -27,12 +27,12 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Replay;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Scratch;
+import sh.crit.e2d.internal.etcd.restore.EtcdRestore.TemporaryEtcd;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
-/** A scratch etcd may serve secret data: this process can read all of it, others nothing. */
+/** A temporary etcd may serve secret data: this process can read all of it, others nothing. */
 @Tag("long")
-class ScratchAccessTest {
+class TemporaryEtcdAccessTest {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final String USER = "--user=root:password";
 
@@ -84,8 +84,8 @@ class ScratchAccessTest {
   @Test
   void otherUsersAreRefused() throws Exception {
     Path snapshot = EtcdTools.snapshot(source.clientUrl, dir.resolve("snapshot.db"));
-    try (Scratch scratch = restorer.scratch(snapshot, true, work())) {
-      PemFiles own = OwnEtcds.at(scratch.endpoint(), PemFiles.NONE);
+    try (TemporaryEtcd temporary = restorer.temporary(snapshot, true, work())) {
+      PemFiles own = OwnEtcds.at(temporary.endpoint(), PemFiles.NONE);
       PemFiles withoutKey = new PemFiles(own.caCert(), "", "");
       for (URI url : listeners()) {
         for (String path : List.of("/health", "/version", "/metrics", "/members")) {
@@ -111,19 +111,19 @@ class ScratchAccessTest {
     Path snapshot = dir.resolve("snapshot.db");
     EtcdTools.etcdctl(source.clientUrl, USER, "snapshot", "save", snapshot.toString());
 
-    try (Scratch scratch = restorer.scratch(snapshot, true, work());
+    try (TemporaryEtcd temporary = restorer.temporary(snapshot, true, work());
         ChannelPool channels = new ChannelPool(PemFiles.NONE)) {
       ChangesClient client = new ChangesClient(channels);
-      try (Replay replay = client.replay(scratch.endpoint(), DEADLINE)) {
+      try (Replay replay = client.replay(temporary.endpoint(), DEADLINE)) {
         replay.grant(77, 60);
         Put put = new Put(Bytes.of("/key/new"), Bytes.of("new"), 77, 0, 1);
         replay.apply(new Revision(0, Instant.EPOCH, List.of(put)));
       }
-      assertEquals("/key/new\nnew\n", EtcdTools.etcdctl(scratch.endpoint(), "get", "/key/new"));
-      client.revoke(scratch.endpoint(), List.of(77L), DEADLINE);
-      assertEquals(OptionalLong.empty(), client.grantedTtl(scratch.endpoint(), 77, DEADLINE));
-      assertEquals("", EtcdTools.etcdctl(scratch.endpoint(), "get", "/key/new"));
-      assertTrue(EtcdTools.content(scratch.endpoint()).revision() > 1);
+      assertEquals("/key/new\nnew\n", EtcdTools.etcdctl(temporary.endpoint(), "get", "/key/new"));
+      client.revoke(temporary.endpoint(), List.of(77L), DEADLINE);
+      assertEquals(OptionalLong.empty(), client.grantedTtl(temporary.endpoint(), 77, DEADLINE));
+      assertEquals("", EtcdTools.etcdctl(temporary.endpoint(), "get", "/key/new"));
+      assertTrue(EtcdTools.content(temporary.endpoint()).revision() > 1);
     }
   }
 }

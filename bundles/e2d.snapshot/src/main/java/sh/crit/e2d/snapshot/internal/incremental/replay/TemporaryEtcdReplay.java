@@ -9,15 +9,15 @@ import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /**
- * Replays changes in a scratch etcd, for a database that cannot be written directly. That takes
+ * Replays changes in a temporary etcd, for a database that cannot be written directly. That takes
  * about a millisecond for each revision, and leases can run out meanwhile.
  *
  * <p>That is the case if the database has an unknown format, or a value of more than 11 MiB. If the
  * changes have used more than 1,000 leases, those without keys are left out, unless they are known
  * to be alive.
  */
-public record ScratchReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
-  private static final Duration DEADLINE = EtcdRestore.Scratch.NO_DEADLINE;
+public record TemporaryEtcdReplay(Replayer replayer, EtcdCluster cluster, EtcdChanges changes) {
+  private static final Duration DEADLINE = EtcdRestore.TemporaryEtcd.NO_DEADLINE;
 
   /**
    * Replays changes as {@link Replayer#replay} does, and then does the work while leases are kept
