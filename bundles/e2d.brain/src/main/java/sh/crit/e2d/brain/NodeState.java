@@ -6,9 +6,9 @@ import java.util.Optional;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * What a node must never forget, so it is saved on disk.
@@ -23,7 +23,8 @@ import sh.crit.e2d.internal.cluster.Rewind;
  *     reset when one is bootstrapped
  * @param recoveries recoveries of the cluster whose data is here; some may only have been started
  *     before a crash, and some may have given up this data
- * @param rewind the order to restore a backup in place, until it is carried out or withdrawn
+ * @param inPlaceRestore the order to restore a backup in place, until it is carried out or
+ *     withdrawn
  * @param machine the machine for which the name was invented, until this node has used the name in
  *     a cluster; empty for all other names
  * @param promisedTo the node that may have recovered the cluster without the data here, because
@@ -38,7 +39,7 @@ public record NodeState(
     long removedBy,
     boolean startEmpty,
     List<RecoveryRecord> recoveries,
-    Optional<Rewind> rewind,
+    Optional<InPlaceRestoreRecord> inPlaceRestore,
     String machine,
     String promisedTo,
     List<Placement> placements) {
@@ -77,7 +78,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         on,
         promisedTo,
         placements);
@@ -95,7 +96,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         "",
         promisedTo,
         placements);
@@ -110,7 +111,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -125,7 +126,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         held ? "" : machine,
         promisedTo,
         placements);
@@ -141,7 +142,7 @@ public record NodeState(
         cluster,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -156,7 +157,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -171,7 +172,7 @@ public record NodeState(
         removedBy,
         wanted,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -186,7 +187,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         known,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -201,14 +202,14 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         node,
         placements);
   }
 
   /** With an operation to restore a backup in place, or with none any more. */
-  public NodeState withRewind(Optional<Rewind> order) {
+  public NodeState withInPlaceRestore(Optional<InPlaceRestoreRecord> order) {
     return new NodeState(
         name,
         stance,
@@ -233,7 +234,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         placements);
@@ -243,7 +244,7 @@ public record NodeState(
    * Without an operation to restore a backup in place, unless this node knows that it is decided.
    */
   public NodeState withoutOffer() {
-    return withRewind(rewind.filter(Rewind::decided));
+    return withInPlaceRestore(inPlaceRestore.filter(InPlaceRestoreRecord::decided));
   }
 
   public NodeState withPlacements(List<Placement> known) {
@@ -255,7 +256,7 @@ public record NodeState(
         removedBy,
         startEmpty,
         recoveries,
-        rewind,
+        inPlaceRestore,
         machine,
         promisedTo,
         known);

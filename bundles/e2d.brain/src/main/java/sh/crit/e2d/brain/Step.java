@@ -7,9 +7,9 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * The one thing to do next. Each step can be repeated without harm. Each step that changes a
@@ -383,10 +383,10 @@ public sealed interface Step {
    * Accept an operation to restore a backup in place: save it, then stop etcd until the node with
    * the order decides.
    */
-  record StandBy(Rewind rewind) implements Step {
+  record StandBy(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
     public String describe() {
-      return "stop etcd for the restore of backup " + rewind.backup();
+      return "stop etcd for the restore of backup " + inPlaceRestore.backup();
     }
   }
 
@@ -394,20 +394,20 @@ public sealed interface Step {
    * Decide an operation to restore a backup in place, or follow the decision: save it, stop etcd if
    * it runs, and move the data aside.
    */
-  record MoveDataAsideForRestore(Rewind rewind) implements Step {
+  record MoveDataAsideForRestore(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
     public String describe() {
-      return "move the data aside for the restore of backup " + rewind.backup();
+      return "move the data aside for the restore of backup " + inPlaceRestore.backup();
     }
   }
 
   /**
    * Drop an operation to restore a backup in place that was not decided. The data is used again.
    */
-  record Withdraw(Rewind rewind) implements Step {
+  record Withdraw(InPlaceRestoreRecord inPlaceRestore) implements Step {
     @Override
     public String describe() {
-      return "cancel the restore of backup " + rewind.backup();
+      return "cancel the restore of backup " + inPlaceRestore.backup();
     }
   }
 

@@ -67,7 +67,7 @@ final class Leaving {
             && !context.etcd().running()
             && context.cluster().isEmpty()
             && context.etcd().refusal().isEmpty()
-            && context.state().rewind().isEmpty();
+            && context.state().inPlaceRestore().isEmpty();
     return member
         ? Optional.of(StoppedMemberRules.decide(context))
             .filter(d -> d.step().filter(Step.StartExisting.class::isInstance).isPresent())

@@ -45,7 +45,7 @@ public final class RuleSelector {
   }
 
   private static Decision select(RuleContext context) {
-    if (Departure.applies(context) && context.state().rewind().isEmpty()) {
+    if (Departure.applies(context) && context.state().inPlaceRestore().isEmpty()) {
       return Departure.decide(context, () -> byData(context));
     }
     if (context.state().stance() == Stance.LEFT) {

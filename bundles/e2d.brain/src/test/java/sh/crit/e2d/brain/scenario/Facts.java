@@ -35,11 +35,11 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.cluster.Vitals;
 
@@ -83,7 +83,7 @@ final class Facts {
   private boolean startedFirst;
   private long lookingSince = Long.MIN_VALUE;
   private Optional<StepReport> lastStep = Optional.empty();
-  private Optional<Rewind> rewind = Optional.empty();
+  private Optional<InPlaceRestoreRecord> inPlaceRestore = Optional.empty();
   private Memory memory =
       Memory.fresh(before(Duration.ofMinutes(1)))
           .withMemberFailures(
@@ -129,7 +129,7 @@ final class Facts {
                 removedBy,
                 false,
                 recoveries,
-                rewind,
+                inPlaceRestore,
                 "",
                 "",
                 machines.saved()),
@@ -192,7 +192,7 @@ final class Facts {
       case "held-data" -> heldData = true;
       case "removed-by" -> removedBy = Terms.cluster(words);
       case "recovered" -> recoveries.add(Terms.recovered(words));
-      case "rewind" -> rewind = Optional.of(Terms.rewind(words));
+      case "rewind" -> inPlaceRestore = Optional.of(Terms.inPlaceRestore(words));
       case "discovery" -> discovery(words);
       case "signs" -> signs(words);
       case "heard" -> sightings.add(Peers.reachable(words, size, token));

@@ -10,6 +10,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -17,7 +18,6 @@ import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * What was heard of a peer. By default it was heard one second ago and waits, without data and
@@ -37,7 +37,7 @@ final class Peers {
   private boolean committed;
   private Optional<RecoveryBallot> recovery = Optional.empty();
   private final List<RecoveryRecord> recoveries = new ArrayList<>();
-  private Optional<Rewind> rewind = Optional.empty();
+  private Optional<InPlaceRestoreRecord> inPlaceRestore = Optional.empty();
   private Optional<Stance> stance = Optional.empty();
   private long removedBy;
   private Optional<OwnerInfo> owner =
@@ -78,7 +78,7 @@ final class Peers {
       case "promised" -> votes.add(Terms.ballot(words));
       case "recovery" -> recovery = Optional.of(Terms.recovery(words));
       case "recovered" -> recoveries.add(Terms.recovered(words));
-      case "rewind" -> rewind = Optional.of(Terms.rewind(words));
+      case "rewind" -> inPlaceRestore = Optional.of(Terms.inPlaceRestore(words));
       case "paused" -> stance = Optional.of(Stance.PAUSED);
       case "left" -> stance = Optional.of(Stance.LEFT);
       case "removed-by" -> removedBy = Terms.cluster(words);
@@ -110,7 +110,7 @@ final class Peers {
         recovery,
         recoveries,
         stance,
-        rewind,
+        inPlaceRestore,
         removedBy,
         backup,
         Optional.empty(),

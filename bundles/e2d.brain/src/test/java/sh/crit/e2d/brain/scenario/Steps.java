@@ -21,9 +21,10 @@ final class Steps {
       case Step.Prove prove -> "prove " + prove.backup().id();
       case Step.MarkRestored mark -> "mark " + ballot(mark.ballot());
       case Step.Uncommit uncommit -> "uncommit " + ballot(uncommit.ballot());
-      case Step.StandBy standBy -> "stand-by for " + standBy.rewind().backup();
-      case Step.Withdraw withdraw -> "withdraw " + withdraw.rewind().backup();
-      case Step.MoveDataAsideForRestore makeWay -> "make-way for " + makeWay.rewind().backup();
+      case Step.StandBy standBy -> "stand-by for " + standBy.inPlaceRestore().backup();
+      case Step.Withdraw withdraw -> "withdraw " + withdraw.inPlaceRestore().backup();
+      case Step.MoveDataAsideForRestore makeWay ->
+          "make-way for " + makeWay.inPlaceRestore().backup();
       case Step.StartExisting _ -> "restart";
       case Step.AddLearner add -> "add-learner " + node(add.peerUrl());
       case Step.UpdateAddress update ->

@@ -10,11 +10,11 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /** The terms of facts: nodes, clusters, members, ballots, data, durations. */
 final class Terms {
@@ -203,7 +203,7 @@ final class Terms {
    * {@code b1 by n2 in c1 of n1,n2,n3 [decided]}: n2 has the order to restore backup b1 in place of
    * c1.
    */
-  static Rewind rewind(Words words) {
+  static InPlaceRestoreRecord inPlaceRestore(Words words) {
     String backup = words.take("a backup");
     words.expect("by");
     int initiator = node(words);
@@ -214,7 +214,7 @@ final class Terms {
         Arrays.stream(words.take("members, comma-separated").split(","))
             .map(m -> peerUrl(node(words, m)))
             .toList();
-    return new Rewind(
+    return new InPlaceRestoreRecord(
         "mark-" + backup, peerUrl(initiator), cluster, members, backup, words.accept("decided"));
   }
 

@@ -37,11 +37,11 @@ import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
@@ -166,8 +166,13 @@ public final class OperationBench {
 
   /** A peer with an operation to restore a backup. */
   public void reachable(
-      String name, int node, Duration ago, boolean runs, DataDescriptor data, Rewind rewind) {
-    reachable(name, node, ago, runs, data, Optional.of(Stance.ACTIVE), Optional.of(rewind));
+      String name,
+      int node,
+      Duration ago,
+      boolean runs,
+      DataDescriptor data,
+      InPlaceRestoreRecord inPlaceRestore) {
+    reachable(name, node, ago, runs, data, Optional.of(Stance.ACTIVE), Optional.of(inPlaceRestore));
   }
 
   private void reachable(
@@ -177,7 +182,7 @@ public final class OperationBench {
       boolean runs,
       DataDescriptor data,
       Optional<Stance> stance,
-      Optional<Rewind> rewind) {
+      Optional<InPlaceRestoreRecord> inPlaceRestore) {
     sightings.add(
         new PeerSighting(
             new NodeInfo(
@@ -196,7 +201,7 @@ public final class OperationBench {
                 Optional.empty(),
                 List.of(),
                 stance,
-                rewind,
+                inPlaceRestore,
                 0,
                 Optional.empty(),
                 Optional.of(seenVitals),

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
@@ -41,7 +41,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
 
   private static final Type RECOVERY = new TypeToken<Optional<RecoveryBallot>>() {}.getType();
 
-  private static final Type REWIND = new TypeToken<Optional<Rewind>>() {}.getType();
+  private static final Type IN_PLACE_RESTORE =
+      new TypeToken<Optional<InPlaceRestoreRecord>>() {}.getType();
 
   private static final Type STANCE = new TypeToken<Optional<Stance>>() {}.getType();
 
@@ -64,8 +65,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(String.class, text())
           .registerTypeAdapter(RECOVERY, writer())
           .registerTypeAdapter(RECOVERY, reader(RecoveryBallot.class))
-          .registerTypeAdapter(REWIND, writer())
-          .registerTypeAdapter(REWIND, reader(Rewind.class))
+          .registerTypeAdapter(IN_PLACE_RESTORE, writer())
+          .registerTypeAdapter(IN_PLACE_RESTORE, reader(InPlaceRestoreRecord.class))
           .registerTypeAdapter(STANCE, writer())
           .registerTypeAdapter(STANCE, reader(Stance.class))
           .registerTypeAdapter(BACKUP, writer())

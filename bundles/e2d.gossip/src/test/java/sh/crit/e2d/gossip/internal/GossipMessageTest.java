@@ -20,6 +20,7 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -27,7 +28,6 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.Vitals;
 
 class GossipMessageTest {
@@ -68,7 +68,9 @@ class GossipMessageTest {
           Optional.of(new RecoveryBallot(3, "p", "a", "u", -1, 6, Long.MAX_VALUE, "b1")),
           List.of(),
           Optional.of(Stance.PAUSED),
-          Optional.of(new Rewind("m", "https://10.0.2.15:2380", -1, List.of("u"), "b1@7", true)),
+          Optional.of(
+              new InPlaceRestoreRecord(
+                  "m", "https://10.0.2.15:2380", -1, List.of("u"), "b1@7", true)),
           0xcdf818194e3a8c32L,
           Optional.of(
               BackupState.holds(
@@ -113,7 +115,7 @@ class GossipMessageTest {
   }
 
   @Test
-  void aMissingRewindIsEmpty() throws IOException {
+  void aMissingInPlaceRestoreIsEmpty() throws IOException {
     String previous = text(GossipMessage.of(5, FULL)).replaceAll(",\"rewind\":\\{[^}]*}", "");
     assertFalse(previous.contains("b1@7"), previous);
 

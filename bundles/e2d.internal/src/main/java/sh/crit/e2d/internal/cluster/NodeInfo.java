@@ -47,7 +47,7 @@ public record NodeInfo(
     Optional<RecoveryBallot> recovery,
     List<RecoveryRecord> recoveries,
     Optional<Stance> stance,
-    Optional<Rewind> rewind,
+    Optional<InPlaceRestoreRecord> rewind,
     long letGoBy,
     Optional<BackupState> backup,
     Optional<Vitals> vitals,

@@ -80,11 +80,11 @@ public interface Backups {
    *
    * @param id as for {@link #fetch}
    * @param now the time of the restore
-   * @param rewinds whether it replaces a running cluster, whose later states are given up on
-   *     purpose
+   * @param inPlaceRestores whether it replaces a running cluster, whose later states are given up
+   *     on purpose
    * @return empty if the provider cannot tell
    */
-  Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException;
+  Optional<Basis> basis(String id, Instant now, boolean inPlaceRestores) throws E2dException;
 
   /** Whether etcd's users or roles are known to have changed after a state. */
   boolean hasPreviousUsers(String id) throws E2dException;

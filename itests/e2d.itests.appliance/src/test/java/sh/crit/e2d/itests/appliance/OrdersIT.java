@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
@@ -350,8 +350,9 @@ class OrdersIT {
     List<ProcessHandle> etcds = others.stream().map(n -> n.etcd().orElseThrow()).toList();
     liar.powerOff();
     List<String> members = nodes.stream().map(Node::peerUrl).toList();
-    Rewind order =
-        new Rewind("m", liar.peerUrl(), HexId.parse(cluster.clusterId()), members, "b", false);
+    InPlaceRestoreRecord order =
+        new InPlaceRestoreRecord(
+            "m", liar.peerUrl(), HexId.parse(cluster.clusterId()), members, "b", false);
     Path file = liar.files().state();
     JsonObject state = JsonParser.parseString(Files.readString(file)).getAsJsonObject();
     state.add("rewind", new Gson().toJsonTree(order));

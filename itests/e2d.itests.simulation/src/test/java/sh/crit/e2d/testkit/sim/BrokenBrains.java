@@ -235,7 +235,7 @@ enum BrokenBrains implements DecisionMaker {
       boolean othersOrder =
           wanted
               .filter(s -> s instanceof Step.MoveDataAsideForRestore)
-              .map(s -> ((Step.MoveDataAsideForRestore) s).rewind().initiator())
+              .map(s -> ((Step.MoveDataAsideForRestore) s).inPlaceRestore().initiator())
               .filter(url -> !url.equals(seen.self().peerUrl()))
               .isPresent();
       if (!othersOrder) {

@@ -121,7 +121,7 @@ final class FalseObservations {
             state.removedBy(),
             state.startEmpty(),
             state.recoveries(),
-            state.rewind(),
+            state.inPlaceRestore(),
             state.machine(),
             state.promisedTo(),
             state.placements()),

@@ -58,7 +58,7 @@ final class Consent {
   }
 
   /** Records that an operator is about to restore a backup in place in this machine's cluster. */
-  boolean rewind(EtcdHost host) {
+  boolean inPlaceRestore(EtcdHost host) {
     host.disk().data().ifPresent(d -> rewound.add(d.clusterId()));
     return true;
   }

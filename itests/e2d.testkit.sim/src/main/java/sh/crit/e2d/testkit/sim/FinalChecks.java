@@ -64,8 +64,9 @@ final class FinalChecks {
   /** Whether an order of the operator still prevents a node from reaching its goal. */
   private boolean isHeldBack() {
     return sim.machines().stream()
-        .anyMatch(
-            m -> m.diskContent().stance() != Stance.ACTIVE || m.diskContent().rewind().isPresent());
+        .anyMatch(m ->
+            m.diskContent().stance() != Stance.ACTIVE
+                || m.diskContent().inPlaceRestore().isPresent());
   }
 
   /**

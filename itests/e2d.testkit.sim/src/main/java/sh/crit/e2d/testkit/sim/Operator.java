@@ -214,7 +214,7 @@ final class Operator {
         machine,
         Operation.Kind.RESTORE,
         "backup",
-        () -> sim.invariants().consent().rewind(machine.host()),
+        () -> sim.invariants().consent().inPlaceRestore(machine.host()),
         random);
   }
 
@@ -251,12 +251,12 @@ final class Operator {
   private boolean isLeftInDoubt(Machine machine) {
     return machine
         .diskContent()
-        .rewind()
+        .inPlaceRestore()
         .filter(r -> !r.decided())
         .filter(r ->
             sim.machines().stream()
                 .noneMatch(m ->
-                    m.diskContent().rewind().filter(r::isSame).isPresent()
+                    m.diskContent().inPlaceRestore().filter(r::isSame).isPresent()
                         && m.host().peerUrl().equals(r.initiator())))
         .isPresent();
   }

@@ -9,7 +9,7 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
@@ -63,8 +63,8 @@ final class SimDisk implements DataDirectory, StateStore {
       return state.stance();
     }
 
-    Optional<Rewind> rewind() {
-      return state.rewind();
+    Optional<InPlaceRestoreRecord> inPlaceRestore() {
+      return state.inPlaceRestore();
     }
 
     boolean heldData() {

@@ -116,7 +116,7 @@ public final class Simulation {
 
   private boolean isGivenUp(long clusterId) {
     return allMachines.stream()
-        .flatMap(m -> m.diskContent().rewind().stream())
+        .flatMap(m -> m.diskContent().inPlaceRestore().stream())
         .anyMatch(r -> r.decided() && r.clusterId() == clusterId);
   }
 

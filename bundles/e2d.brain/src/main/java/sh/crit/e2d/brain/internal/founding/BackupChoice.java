@@ -18,9 +18,9 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.BackupState.Kind;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * Chooses the backup that a new cluster starts with, or none: the best that any present node can
@@ -60,17 +60,17 @@ public final class BackupChoice {
       return "";
     }
     return ordered(context)
-        .map(Rewind::backup)
+        .map(InPlaceRestoreRecord::backup)
         .or(() -> KnownBackups.best(context).map(Offer::id))
         .orElse("");
   }
 
   /** The cluster that the backup replaces by the operator's operation; 0 for none. */
   static long instead(RuleContext context) {
-    return ordered(context).map(Rewind::clusterId).orElse(0L);
+    return ordered(context).map(InPlaceRestoreRecord::clusterId).orElse(0L);
   }
 
-  private static Optional<Rewind> ordered(RuleContext context) {
+  private static Optional<InPlaceRestoreRecord> ordered(RuleContext context) {
     return kind(context) == Kind.DISREGARDED
         ? Optional.empty()
         : InPlaceRestore.decidedOrder(context);
@@ -78,7 +78,7 @@ public final class BackupChoice {
 
   /** Whether a proposal matches what this node knows. */
   static boolean isAcceptable(RuleContext context, Ballot ballot) {
-    Optional<Rewind> ordered = ordered(context);
+    Optional<InPlaceRestoreRecord> ordered = ordered(context);
     if (ordered.isPresent()) {
       return ballot.backup().equals(ordered.get().backup());
     }

@@ -17,10 +17,10 @@ import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * Restores a backup in place of a running cluster, by the operator's operation (situation 21).
@@ -31,9 +31,9 @@ import sh.crit.e2d.internal.cluster.Rewind;
  * moved, and the old cluster continues when the offer is withdrawn.
  *
  * <p><b>Either the old cluster runs or the restored one, never both.</b> The record that decides is
- * {@link Rewind#decided} on the disk of the one node with the order. All etcds of the old cluster
- * have stopped before that is written, so the old cluster acknowledges nothing that the decision
- * would discard. After a crash or a partition each node can continue:
+ * {@link InPlaceRestoreRecord#decided} on the disk of the one node with the order. All etcds of the
+ * old cluster have stopped before that is written, so the old cluster acknowledges nothing that the
+ * decision would discard. After a crash or a partition each node can continue:
  *
  * <ul>
  *   <li>A member that has not accepted: the offer is withdrawn after a minute.
@@ -72,7 +72,7 @@ public final class InPlaceRestore {
 
   /** The next step for such an operation. Empty when there is none, or it is carried out. */
   public static Optional<Decision> decide(RuleContext context) {
-    Optional<Rewind> own = own(context);
+    Optional<InPlaceRestoreRecord> own = own(context);
     if (own.isEmpty()) {
       return reachable(context).or(() -> removedMembersData(context));
     }
@@ -87,11 +87,11 @@ public final class InPlaceRestore {
   }
 
   /** The decided order that nodes without data follow. A new node learns it from the others. */
-  static Optional<Rewind> decidedOrder(RuleContext context) {
+  static Optional<InPlaceRestoreRecord> decidedOrder(RuleContext context) {
     return Stream.concat(
             own(context).stream(),
             context.clusterPeers().stream().flatMap(p -> p.rewind().stream()))
-        .filter(Rewind::decided)
+        .filter(InPlaceRestoreRecord::decided)
         .findFirst();
   }
 
@@ -126,12 +126,12 @@ public final class InPlaceRestore {
         .orElse(decision);
   }
 
-  private static Optional<Rewind> own(RuleContext context) {
-    return context.state().rewind();
+  private static Optional<InPlaceRestoreRecord> own(RuleContext context) {
+    return context.state().inPlaceRestore();
   }
 
-  private static boolean isMine(RuleContext context, Rewind rewind) {
-    return rewind.isBy(context.self().peerUrl());
+  private static boolean isMine(RuleContext context, InPlaceRestoreRecord inPlaceRestore) {
+    return inPlaceRestore.isBy(context.self().peerUrl());
   }
 
   /** Only a member of that cluster, whose etcd runs on its data, has anything to accept. */
@@ -164,19 +164,21 @@ public final class InPlaceRestore {
                 .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way", 0)));
   }
 
-  private static boolean holds(DataDescriptor data, Rewind rewind) {
-    return data.isIntact() && data.clusterId() == rewind.clusterId();
+  private static boolean holds(DataDescriptor data, InPlaceRestoreRecord inPlaceRestore) {
+    return data.isIntact() && data.clusterId() == inPlaceRestore.clusterId();
   }
 
-  private static Decision standBy(DecisionBuilder builder, Rewind rewind) {
-    return builder.step(NodeStatus.RESTORING, reason(rewind), new Step.StandBy(rewind));
+  private static Decision standBy(DecisionBuilder builder, InPlaceRestoreRecord inPlaceRestore) {
+    return builder.step(
+        NodeStatus.RESTORING, reason(inPlaceRestore), new Step.StandBy(inPlaceRestore));
   }
 
-  private static String reason(Rewind rewind) {
-    return "the operator requested a restore of backup " + rewind.backup();
+  private static String reason(InPlaceRestoreRecord inPlaceRestore) {
+    return "the operator requested a restore of backup " + inPlaceRestore.backup();
   }
 
-  private static Decision offer(RuleContext context, Rewind own, DecisionBuilder builder) {
+  private static Decision offer(
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
     long since = context.memory().restoreProgress().offeredNanos().orElse(context.nowNanos());
     if (!holds(context.data(), own)) {
       return builder.step(NodeStatus.RESTORING, "the data has changed", new Step.Withdraw(own));
@@ -200,14 +202,15 @@ public final class InPlaceRestore {
         : builder.wait(NodeStatus.RESTORING, reason(own), missing);
   }
 
-  private static boolean hasAccepted(RuleContext context, String member, Rewind own) {
+  private static boolean hasAccepted(RuleContext context, String member, InPlaceRestoreRecord own) {
     return context.clusterPeers().stream()
         .filter(p -> MemberUrls.isSame(p.peerUrl(), member) && !p.etcdRunning())
         .filter(p -> holds(p.data(), own))
         .anyMatch(p -> p.rewind().filter(own::isSame).isPresent());
   }
 
-  private static Decision accepted(RuleContext context, Rewind own, DecisionBuilder builder) {
+  private static Decision accepted(
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
     if (isDecided(context, own)) {
       return builder.step(
           NodeStatus.RESTORING, reason(own), new Step.MoveDataAsideForRestore(own.asDecided()));
@@ -236,7 +239,7 @@ public final class InPlaceRestore {
    * this node joins them as a new member.
    */
   private static Optional<Decision> decided(
-      RuleContext context, Rewind own, DecisionBuilder builder) {
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
     DataDescriptor data = context.data();
     if (holds(data, own) || data.state() == DataDescriptor.State.CORRUPT) {
       return Optional.of(
@@ -258,7 +261,7 @@ public final class InPlaceRestore {
         : Optional.of(builder.wait(NodeStatus.RESTORING, reason(own), missing));
   }
 
-  private static boolean movedDataAside(NodeInfo peer, String member, Rewind own) {
+  private static boolean movedDataAside(NodeInfo peer, String member, InPlaceRestoreRecord own) {
     boolean empty = peer.data().isAbsent();
     boolean anew = peer.data().isIntact() && !holds(peer.data(), own);
     return MemberUrls.isSame(peer.peerUrl(), member)
@@ -266,12 +269,12 @@ public final class InPlaceRestore {
   }
 
   /** A node promises the new cluster only after it has moved the old data aside. */
-  private static boolean promisesInstead(NodeInfo peer, Rewind own) {
+  private static boolean promisesInstead(NodeInfo peer, InPlaceRestoreRecord own) {
     return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();
   }
 
   /** Whether a node has decided the order, or has bootstrapped the new cluster. */
-  private static boolean isDecided(RuleContext context, Rewind own) {
+  private static boolean isDecided(RuleContext context, InPlaceRestoreRecord own) {
     return context.clusterPeers().stream()
         .anyMatch(p ->
             p.rewind().filter(r -> r.decided() && own.isSame(r)).isPresent()

@@ -52,7 +52,7 @@ final class Announcement {
             .flatMap(QuorumLossState::promise),
         recoveries(state, seen),
         Optional.of(seen.state().stance()),
-        state.rewind(),
+        state.inPlaceRestore(),
         state.removedBy(),
         backup(config, seen, decision),
         Optional.of(seen.etcd().vitals()),

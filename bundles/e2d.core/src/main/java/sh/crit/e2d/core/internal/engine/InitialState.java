@@ -56,7 +56,7 @@ record InitialState(
     return config.spec().hasDataOfAnotherMachine()
         && config.spec().requiredClusterSize() > 1
         && saved.stance() == Stance.ACTIVE
-        && saved.rewind().isEmpty()
+        && saved.inPlaceRestore().isEmpty()
         && data.isIntact()
         && data.members().size() == 1
         && !data.members().get(0).isAt(config.peerUrl());

@@ -66,7 +66,7 @@ final class EngineHost implements StandbyHost {
   @Override
   public boolean mayRestart() {
     return core.seen()
-        .filter(s -> s.state().stance() == Stance.ACTIVE && s.state().rewind().isEmpty())
+        .filter(s -> s.state().stance() == Stance.ACTIVE && s.state().inPlaceRestore().isEmpty())
         .isPresent();
   }
 

@@ -13,8 +13,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
@@ -72,8 +72,8 @@ final class OperationCompletion {
       case RESTORE, FOLLOW ->
           Optional.of(
               new Ending(
-                  s -> s.seen().state().rewind().isPresent() || isEmpty(s),
-                  s -> s.seen().state().rewind().isEmpty() && runs(s),
+                  s -> s.seen().state().inPlaceRestore().isPresent() || isEmpty(s),
+                  s -> s.seen().state().inPlaceRestore().isEmpty() && runs(s),
                   Duration.ofHours(1),
                   OperationCompletion::restored));
       case LEAVE ->
@@ -96,7 +96,8 @@ final class OperationCompletion {
 
   /** The nodes may have given the restore up, and then the cluster is what it was. */
   private static String restored(EngineState first, EngineState last) throws E2dException {
-    long previous = first.seen().state().rewind().map(Rewind::clusterId).orElse(0L);
+    long previous =
+        first.seen().state().inPlaceRestore().map(InPlaceRestoreRecord::clusterId).orElse(0L);
     if (last.seen().etcd().data().value().filter(d -> d.clusterId() == previous).isPresent()) {
       throw new E2dException(
           ErrorCode.FAILED,

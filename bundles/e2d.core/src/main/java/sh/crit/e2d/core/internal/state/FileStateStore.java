@@ -16,9 +16,9 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Placement;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /**
  * Keeps {@link NodeState} as a JSON file, which is synced to disk and then replaced by a rename.
@@ -47,7 +47,7 @@ public final class FileStateStore implements StateStore {
       long letGoBy,
       boolean startEmpty,
       List<RecoveryRecord> recoveries,
-      Rewind rewind,
+      InPlaceRestoreRecord rewind,
       List<Ballot> votes,
       String machine,
       String promisedTo,
@@ -137,7 +137,7 @@ public final class FileStateStore implements StateStore {
                 state.removedBy(),
                 state.startEmpty(),
                 state.recoveries(),
-                state.rewind().orElse(null),
+                state.inPlaceRestore().orElse(null),
                 state.bootstrap().votes(),
                 state.machine(),
                 state.promisedTo().isEmpty() ? null : state.promisedTo(),

@@ -300,7 +300,7 @@ class RestoreTermsTest {
     }
 
     @Override
-    public Optional<Basis> basis(String id, Instant now, boolean rewinds) {
+    public Optional<Basis> basis(String id, Instant now, boolean inPlaceRestores) {
       return Optional.of(basis);
     }
 

@@ -20,8 +20,8 @@ import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
 
@@ -100,14 +100,15 @@ class OperationCompletionTest {
 
   /** A node that restores cluster 1, and then runs with the data of another or the same one. */
   private void restores(long cluster) {
-    Rewind operation =
-        new Rewind("m", Observations.PEER_URL, 1, List.of(Observations.PEER_URL), "b1", false);
+    InPlaceRestoreRecord operation =
+        new InPlaceRestoreRecord(
+            "m", Observations.PEER_URL, 1, List.of(Observations.PEER_URL), "b1", false);
     Observation now = Observations.of(data(1), true, Optional.empty());
     then(
         new Observation(
             now.self(),
             now.etcd(),
-            now.state().withRewind(Optional.of(operation)),
+            now.state().withInPlaceRestore(Optional.of(operation)),
             now.peers(),
             now.cluster(),
             now.backup(),

@@ -47,7 +47,8 @@ public interface BackupsStub extends Backups {
   }
 
   @Override
-  default Optional<Basis> basis(String id, Instant now, boolean rewinds) throws E2dException {
+  default Optional<Basis> basis(String id, Instant now, boolean inPlaceRestores)
+      throws E2dException {
     return Optional.empty();
   }
 

@@ -11,9 +11,9 @@ import sh.crit.e2d.brain.NodeState;
 import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 
@@ -34,7 +34,7 @@ public final class RestoreOffers {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
   private final EngineParts parts;
-  private final FactPoller<List<Rewind>> confirmed;
+  private final FactPoller<List<InPlaceRestoreRecord>> confirmed;
   private boolean warned;
 
   /**
@@ -68,10 +68,11 @@ public final class RestoreOffers {
     if (parts.gossip().state().secured()) {
       return reachable;
     }
-    List<Rewind> offers =
+    List<InPlaceRestoreRecord> offers =
         reachable.stream()
             .flatMap(peer -> peer.info().rewind().stream())
-            .filter(offer -> !offer.decided() && state.rewind().filter(offer::isSame).isEmpty())
+            .filter(
+                offer -> !offer.decided() && state.inPlaceRestore().filter(offer::isSame).isEmpty())
             .toList();
     if (offers.isEmpty()) {
       confirmed.reset(Fact.Unknown.failed("no restore was requested", "gossip", 0));
@@ -79,8 +80,9 @@ public final class RestoreOffers {
       return reachable;
     }
     confirmed.poll(INTERVAL, () -> confirm(offers, config));
-    List<Rewind> real = confirmed.fact().value().orElse(List.of());
-    List<Rewind> doubtful = offers.stream().filter(offer -> !real.contains(offer)).toList();
+    List<InPlaceRestoreRecord> real = confirmed.fact().value().orElse(List.of());
+    List<InPlaceRestoreRecord> doubtful =
+        offers.stream().filter(offer -> !real.contains(offer)).toList();
     if (!warned && !doubtful.isEmpty() && confirmed.fact().value().isPresent()) {
       warned = true;
       LOG.warn(
@@ -93,7 +95,8 @@ public final class RestoreOffers {
         .toList();
   }
 
-  private List<Rewind> confirm(List<Rewind> offers, EngineConfig config) {
+  private List<InPlaceRestoreRecord> confirm(
+      List<InPlaceRestoreRecord> offers, EngineConfig config) {
     try {
       if (needsNoLock(parts.cluster(), config)) {
         return offers;

@@ -18,9 +18,9 @@ import sh.crit.e2d.core.internal.engine.observe.SuccessorPoller;
 import sh.crit.e2d.core.internal.state.OwnerMemory.Content;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.cluster.StoreStanding;
 import sh.crit.e2d.internal.cluster.StoreStanding.Finding;
 import sh.crit.e2d.internal.cluster.StoreStanding.Verdict;
@@ -124,7 +124,10 @@ public final class OwnerPoller {
   private long cluster(NodeState state, Fact<DataDescriptor> data) {
     return data.value()
         .filter(d -> d.state() != DataDescriptor.State.UNKNOWN)
-        .map(d -> d.isIntact() ? d.clusterId() : state.rewind().map(Rewind::clusterId).orElse(0L))
+        .map(d ->
+            d.isIntact()
+                ? d.clusterId()
+                : state.inPlaceRestore().map(InPlaceRestoreRecord::clusterId).orElse(0L))
         .orElse(known.saved().cluster());
   }
 

@@ -83,7 +83,7 @@ public final class RestartPermits {
     if (!at.isAtRest()
         || at.decision().step().isPresent()
         || seen.state().stance() != Stance.ACTIVE
-        || seen.state().rewind().isPresent()
+        || seen.state().inPlaceRestore().isPresent()
         || !seen.state().recoveries().isEmpty()
         || !seen.etcd().running()
         || cluster.isEmpty()) {

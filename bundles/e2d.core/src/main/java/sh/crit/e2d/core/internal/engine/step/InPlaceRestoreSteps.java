@@ -7,9 +7,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.Rewind;
 
 /** Carries out the steps of a restore in place. Each saves before it acts. */
 final class InPlaceRestoreSteps {
@@ -22,12 +22,15 @@ final class InPlaceRestoreSteps {
   void addTo(StepTable table) {
     table.on(Step.StandBy.class, this::standBy);
     table.on(
-        Step.Withdraw.class, (step, run) -> run.save(run.state().withRewind(Optional.empty())));
-    table.on(Step.MoveDataAsideForRestore.class, (step, run) -> moveDataAside(step.rewind(), run));
+        Step.Withdraw.class,
+        (step, run) -> run.save(run.state().withInPlaceRestore(Optional.empty())));
+    table.on(
+        Step.MoveDataAsideForRestore.class,
+        (step, run) -> moveDataAside(step.inPlaceRestore(), run));
   }
 
   private void standBy(Step.StandBy step, StepRun run) throws E2dException {
-    run.save(run.state().withRewind(Optional.of(step.rewind())));
+    run.save(run.state().withInPlaceRestore(Optional.of(step.inPlaceRestore())));
     parts.process().stop(StepRunner.STOP_TIMEOUT);
   }
 
@@ -35,18 +38,22 @@ final class InPlaceRestoreSteps {
    * Saves the decision before it moves the data. This ends the promises for the old cluster, so
    * that no node can bootstrap that again.
    */
-  private void moveDataAside(Rewind rewind, StepRun run) throws E2dException {
-    Optional<Rewind> before = run.state().rewind();
-    if (before.filter(rewind::isSame).isEmpty()) {
+  private void moveDataAside(InPlaceRestoreRecord inPlaceRestore, StepRun run) throws E2dException {
+    Optional<InPlaceRestoreRecord> before = run.state().inPlaceRestore();
+    if (before.filter(inPlaceRestore::isSame).isEmpty()) {
       throw refused("the restore command has not been saved");
     }
     // After the decision no etcd may acknowledge anything, including this node's.
     parts.process().stop(StepRunner.STOP_TIMEOUT);
     if (!before.get().decided()) {
-      confirm(rewind, parts.reachable());
+      confirm(inPlaceRestore, parts.reachable());
     }
-    run.save(run.state().withoutPromises().withRewind(Optional.of(rewind)).withHeldData(false));
-    confirmData(rewind, parts.data().inspect());
+    run.save(
+        run.state()
+            .withoutPromises()
+            .withInPlaceRestore(Optional.of(inPlaceRestore))
+            .withHeldData(false));
+    confirmData(inPlaceRestore, parts.data().inspect());
     parts.data().moveAside("made-way");
   }
 
@@ -56,40 +63,45 @@ final class InPlaceRestoreSteps {
    *
    * @throws E2dException PRECONDITION_FAILED, naming a member that has not
    */
-  static void confirm(Rewind rewind, List<NodeInfo> reachable) throws E2dException {
-    if (reachable.stream().anyMatch(p -> isDecidedAt(p, rewind))) {
+  static void confirm(InPlaceRestoreRecord inPlaceRestore, List<NodeInfo> reachable)
+      throws E2dException {
+    if (reachable.stream().anyMatch(p -> isDecidedAt(p, inPlaceRestore))) {
       return;
     }
-    for (String member : rewind.members()) {
+    for (String member : inPlaceRestore.members()) {
       boolean accepted =
-          member.equals(rewind.initiator())
-              || reachable.stream().anyMatch(p -> accepts(p, member, rewind));
+          member.equals(inPlaceRestore.initiator())
+              || reachable.stream().anyMatch(p -> accepts(p, member, inPlaceRestore));
       if (!accepted) {
         throw refused("the node at " + member + " is no longer ready for the restore");
       }
     }
   }
 
-  private static boolean isDecidedAt(NodeInfo peer, Rewind rewind) {
+  private static boolean isDecidedAt(NodeInfo peer, InPlaceRestoreRecord inPlaceRestore) {
     boolean bootstrapped =
         peer.founding().committed()
-            && peer.founding().current().stream().anyMatch(b -> b.instead() == rewind.clusterId());
-    return bootstrapped || peer.rewind().filter(r -> r.decided() && rewind.isSame(r)).isPresent();
+            && peer.founding().current().stream()
+                .anyMatch(b -> b.instead() == inPlaceRestore.clusterId());
+    return bootstrapped
+        || peer.rewind().filter(r -> r.decided() && inPlaceRestore.isSame(r)).isPresent();
   }
 
-  private static boolean accepts(NodeInfo peer, String member, Rewind rewind) {
+  private static boolean accepts(
+      NodeInfo peer, String member, InPlaceRestoreRecord inPlaceRestore) {
     return MemberUrls.isSame(peer.peerUrl(), member)
         && !peer.etcdRunning()
-        && peer.rewind().filter(rewind::isSame).isPresent();
+        && peer.rewind().filter(inPlaceRestore::isSame).isPresent();
   }
 
   /** Data of another cluster is never moved aside. */
-  static void confirmData(Rewind rewind, DataDescriptor data) throws E2dException {
+  static void confirmData(InPlaceRestoreRecord inPlaceRestore, DataDescriptor data)
+      throws E2dException {
     Optional<Long> other =
         Optional.of(data)
             .filter(DataDescriptor::isIntact)
             .map(DataDescriptor::clusterId)
-            .filter(id -> id != rewind.clusterId());
+            .filter(id -> id != inPlaceRestore.clusterId());
     if (other.isPresent()) {
       throw refused("the data directory now holds data of another cluster");
     }

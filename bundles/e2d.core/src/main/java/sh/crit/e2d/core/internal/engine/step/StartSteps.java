@@ -57,7 +57,7 @@ final class StartSteps {
    */
   private void found(Ballot ballot, StepRun run) throws E2dException {
     NodeState before = run.state();
-    run.save(before.withCommitted(true).withStartEmpty(false).withRewind(Optional.empty()));
+    run.save(before.withCommitted(true).withStartEmpty(false).withInPlaceRestore(Optional.empty()));
     try {
       moveLeftoversAside();
       if (ballot.restores()) {
@@ -92,7 +92,7 @@ final class StartSteps {
             join.basis().members());
     mustBeKnown(join);
     boolean keepsHistory = HistoryQuestion.ask(parts, join.basis());
-    run.save(run.state().withRewind(Optional.empty()));
+    run.save(run.state().withInPlaceRestore(Optional.empty()));
     moveLeftoversAside();
     parts.process().binaryManager().keepHistory(keepsHistory);
     parts

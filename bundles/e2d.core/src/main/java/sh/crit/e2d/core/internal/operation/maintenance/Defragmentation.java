@@ -67,7 +67,7 @@ public final class Defragmentation {
    *     backup is read from it
    */
   Optional<String> obstacle() throws E2dException {
-    if (control.seen().state().rewind().isPresent()) {
+    if (control.seen().state().inPlaceRestore().isPresent()) {
       throw NodeControl.refused("a restore of the cluster is in progress");
     }
     try {

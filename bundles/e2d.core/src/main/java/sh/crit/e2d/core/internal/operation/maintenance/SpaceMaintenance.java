@@ -98,7 +98,7 @@ public final class SpaceMaintenance implements CodedWarnings {
       MemberStatus own = parts.cluster().status(control.config().clientUrl(), DEADLINE);
       note(own);
       seen.get().cluster().value().ifPresent(now -> turnover.note(now, control.nanos()));
-      boolean free = seen.get().state().rewind().isEmpty();
+      boolean free = seen.get().state().inPlaceRestore().isEmpty();
       if (free && seen.get().state().stance() == Stance.ACTIVE) {
         act(own, seen.get().peers().platform().tenure(control.config().gossip()).ends());
       }

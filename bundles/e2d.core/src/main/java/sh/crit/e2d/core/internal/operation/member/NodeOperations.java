@@ -16,10 +16,10 @@ import sh.crit.e2d.core.internal.operation.restore.RestoreOperation;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 
 /** Operations about this node and its data. */
@@ -49,12 +49,12 @@ public final class NodeOperations {
   public PreparedOperation resume() throws E2dException {
     Optional<Observation> seen = control.lastSeen();
     if (seen.isPresent() && seen.get().state().stance() == Stance.ACTIVE) {
-      Optional<Rewind> left = RestoreOperation.inDoubt(seen.get(), control.present());
+      Optional<InPlaceRestoreRecord> left = RestoreOperation.inDoubt(seen.get(), control.present());
       if (left.isPresent()) {
         return withdrawRestore(left.get());
       }
     }
-    boolean standsBy = seen.flatMap(s -> s.state().rewind()).isPresent();
+    boolean standsBy = seen.flatMap(s -> s.state().inPlaceRestore()).isPresent();
     return stance(
         Stance.ACTIVE,
         "this node is active again"
@@ -62,7 +62,7 @@ public final class NodeOperations {
   }
 
   /** Withdraws the acceptance of a restore, if no reachable node has decided it or still can. */
-  private PreparedOperation withdrawRestore(Rewind accepted) {
+  private PreparedOperation withdrawRestore(InPlaceRestoreRecord accepted) {
     List<String> effects =
         List.of(
             "this node stops waiting for the node at "
@@ -79,7 +79,9 @@ public final class NodeOperations {
         effects,
         () -> {
           control.remember(state ->
-              state.rewind().filter(accepted::equals).isPresent() ? state.withoutOffer() : state);
+              state.inPlaceRestore().filter(accepted::equals).isPresent()
+                  ? state.withoutOffer()
+                  : state);
           return effects;
         },
         true);

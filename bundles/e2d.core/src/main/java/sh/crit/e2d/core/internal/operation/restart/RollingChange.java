@@ -100,7 +100,7 @@ public final class RollingChange {
       throw NodeControl.refused(
           "this node " + NodeControl.describe(seen.state().stance()) + "; e2d resume first");
     }
-    if (seen.state().rewind().isPresent()) {
+    if (seen.state().inPlaceRestore().isPresent()) {
       throw NodeControl.refused("a restore of the cluster is in progress");
     }
     if (!seen.etcd().running()) {

@@ -82,7 +82,7 @@ final class RolloutSurvey implements AutoCloseable {
     boolean links = !stopping && cluster.isPresent() && serving.size() + 1 >= members.size();
     Map<String, Rollout.Peer> nodes = peers(links && set.isUpdating() ? serving : Set.of());
     boolean restoring =
-        seen.state().rewind().isPresent() || parts.restorer().underWay().isPresent();
+        seen.state().inPlaceRestore().isPresent() || parts.restorer().underWay().isPresent();
     String self = seen.self().name();
     nodes.put(self, new Rollout.Peer(seen.etcd().running(), restoring, List.of()));
     return new Rollout(

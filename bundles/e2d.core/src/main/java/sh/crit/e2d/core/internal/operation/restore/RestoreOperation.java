@@ -20,9 +20,9 @@ import sh.crit.e2d.core.internal.operation.member.NodeControl;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.Rewind;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.operation.OversizedBackup;
@@ -112,7 +112,7 @@ public final class RestoreOperation {
     }
     List<NodeInfo> present = control.present();
     requireAllActive(cluster, seen, present);
-    if (seen.state().rewind().isPresent()
+    if (seen.state().inPlaceRestore().isPresent()
         || present.stream().anyMatch(p -> p.rewind().isPresent())) {
       throw NodeControl.refused("a restore of the cluster is already in progress");
     }
@@ -306,15 +306,16 @@ public final class RestoreOperation {
     }
     last.run();
     String mark = control.config().instance() + "-" + control.nanos();
-    Rewind rewind =
-        new Rewind(
+    InPlaceRestoreRecord inPlaceRestore =
+        new InPlaceRestoreRecord(
             mark,
             control.config().peerUrl(),
             cluster.reading().clusterId(),
             cluster.reading().members().stream().map(m -> m.peerUrls().get(0)).sorted().toList(),
             backup.id(),
             false);
-    control.remember(state -> state.withRewind(state.rewind().or(() -> Optional.of(rewind))));
+    control.remember(state ->
+        state.withInPlaceRestore(state.inPlaceRestore().or(() -> Optional.of(inPlaceRestore))));
     if (checked) {
       lease.keep();
     }
@@ -347,9 +348,9 @@ public final class RestoreOperation {
    * The restore that this node has accepted, unless a node that has decided it, or still can, is
    * present.
    */
-  public static Optional<Rewind> inDoubt(Observation seen, List<NodeInfo> present) {
+  public static Optional<InPlaceRestoreRecord> inDoubt(Observation seen, List<NodeInfo> present) {
     return seen.state()
-        .rewind()
+        .inPlaceRestore()
         .filter(r -> !r.decided() && !r.isBy(seen.self().peerUrl()))
         .filter(r ->
             present.stream()

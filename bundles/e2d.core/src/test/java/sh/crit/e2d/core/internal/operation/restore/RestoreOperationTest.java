@@ -20,7 +20,7 @@ import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.Rewind;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.operation.Operation;
@@ -33,8 +33,8 @@ class RestoreOperationTest {
   private static final Duration LATELY = Duration.ofSeconds(1);
 
   private static final String ELSEWHERE = "http://10.0.0.2:2380";
-  private static final Rewind ACCEPTED =
-      new Rewind("m", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b7", false);
+  private static final InPlaceRestoreRecord ACCEPTED =
+      new InPlaceRestoreRecord("m", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b7", false);
 
   private final OperationBench bench = new OperationBench();
 
@@ -61,7 +61,7 @@ class RestoreOperationTest {
     E2dException e =
         assertThrows(E2dException.class, () -> bench.operation(Kind.RESTORE, "b7", true));
     assertEquals(ErrorCode.PRECONDITION_FAILED, e.code());
-    assertEquals(Optional.empty(), bench.state.rewind(), "no restore is offered");
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore(), "no restore is offered");
     assertFalse(bench.backups.done.contains("prove b7"), "nothing is read");
     return e.getMessage();
   }
@@ -142,7 +142,7 @@ class RestoreOperationTest {
     lost.operation(Kind.RESTORE, "b7");
 
     assertTrue(lost.backups.done.contains("release b7"));
-    assertEquals(Optional.empty(), lost.state.rewind());
+    assertEquals(Optional.empty(), lost.state.inPlaceRestore());
   }
 
   @Test
@@ -208,7 +208,7 @@ class RestoreOperationTest {
     bench.duringPause(() -> bench.etcds.answering = Set.of(1L, 2L, 3L));
     bench.operation(Kind.RESTORE, "b7", true);
 
-    assertEquals("b7", bench.state.rewind().orElseThrow().backup());
+    assertEquals("b7", bench.state.inPlaceRestore().orElseThrow().backup());
   }
 
   @Test
@@ -271,7 +271,7 @@ class RestoreOperationTest {
 
     assertTrue(
         e.getMessage().contains("the other nodes cannot verify this command"), e.getMessage());
-    assertEquals(Optional.empty(), bench.state.rewind());
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore());
   }
 
   @Test
@@ -281,7 +281,7 @@ class RestoreOperationTest {
 
     bench.operation(Kind.RESTORE, "b7", true);
 
-    assertEquals("b7", bench.state.rewind().orElseThrow().backup());
+    assertEquals("b7", bench.state.inPlaceRestore().orElseThrow().backup());
   }
 
   @Test
@@ -290,7 +290,7 @@ class RestoreOperationTest {
 
     bench.operation(Kind.RESTORE, "b7", true);
 
-    Rewind offer = bench.state.rewind().orElseThrow();
+    InPlaceRestoreRecord offer = bench.state.inPlaceRestore().orElseThrow();
     assertEquals("b7", offer.backup());
     assertFalse(offer.decided());
     assertEquals(0xc1, offer.clusterId());
@@ -312,7 +312,7 @@ class RestoreOperationTest {
     assertTrue(
         plan.contains("everything written after revision 17 is lost (the cluster is at 40 now"),
         plan);
-    assertEquals(Optional.empty(), bench.state.rewind());
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore());
   }
 
   @Test
@@ -323,7 +323,7 @@ class RestoreOperationTest {
 
     assertThrows(E2dException.class, () -> bench.operation(Kind.RESTORE, "b7", true));
 
-    assertEquals(Optional.empty(), bench.state.rewind());
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore());
     assertTrue(bench.running);
   }
 
@@ -340,7 +340,7 @@ class RestoreOperationTest {
 
     assertEquals("n3: no room", e.getMessage());
     assertTrue(bench.backups.done.contains("ask n2, n3"), bench.backups.done::toString);
-    assertEquals(Optional.empty(), bench.state.rewind());
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore());
     assertTrue(bench.running);
   }
 
@@ -378,24 +378,24 @@ class RestoreOperationTest {
 
     assertTrue(
         e.getMessage().contains("a restore of the cluster is already in progress"), e.getMessage());
-    assertEquals("b7", bench.state.rewind().orElseThrow().backup());
+    assertEquals("b7", bench.state.inPlaceRestore().orElseThrow().backup());
   }
 
   @Test
   void resumeWithdrawsAnUndecidedRestoreAfterConfirmation() throws Exception {
-    bench.state = bench.state.withRewind(Optional.of(ACCEPTED));
+    bench.state = bench.state.withInPlaceRestore(Optional.of(ACCEPTED));
 
     OperationView plan = bench.plan(Kind.RESUME, "", false);
-    assertEquals(Optional.of(ACCEPTED), bench.state.rewind());
+    assertEquals(Optional.of(ACCEPTED), bench.state.inPlaceRestore());
     assertTrue(plan.effects().get(0).contains("must be permanently lost"), plan.toString());
     bench.operation(Kind.RESUME, "", false);
 
-    assertEquals(Optional.empty(), bench.state.rewind());
+    assertEquals(Optional.empty(), bench.state.inPlaceRestore());
   }
 
   @Test
   void resumeAfterAPauseKeepsTheRestore() throws Exception {
-    bench.state = bench.state.withRewind(Optional.of(ACCEPTED)).withStance(Stance.PAUSED);
+    bench.state = bench.state.withInPlaceRestore(Optional.of(ACCEPTED)).withStance(Stance.PAUSED);
 
     assertTrue(
         bench
@@ -404,31 +404,32 @@ class RestoreOperationTest {
             .get(0)
             .contains("participates in a pending restore"));
 
-    assertEquals(Optional.of(ACCEPTED), bench.state.rewind());
+    assertEquals(Optional.of(ACCEPTED), bench.state.inPlaceRestore());
     assertEquals(Stance.ACTIVE, bench.state.stance());
   }
 
   @Test
   void resumeKeepsARestoreAcceptedAfterThePlan() throws Exception {
-    bench.state = bench.state.withRewind(Optional.of(ACCEPTED));
+    bench.state = bench.state.withInPlaceRestore(Optional.of(ACCEPTED));
     OperationView plan = bench.plan(Kind.RESUME, "", false);
-    Rewind other = new Rewind("n", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b8", false);
-    bench.state = bench.state.withRewind(Optional.of(other));
+    InPlaceRestoreRecord other =
+        new InPlaceRestoreRecord("n", ELSEWHERE, 0xc1, List.of(ELSEWHERE), "b8", false);
+    bench.state = bench.state.withInPlaceRestore(Optional.of(other));
 
     assertThrows(
         E2dException.class, () -> bench.confirm(Operation.of(Kind.RESUME, "", plan.planId())));
 
-    assertEquals(Optional.of(other), bench.state.rewind());
+    assertEquals(Optional.of(other), bench.state.inPlaceRestore());
   }
 
   @Test
   void resumeKeepsTheRestoreWhileItsInitiatorIsPresent() throws Exception {
-    bench.state = bench.state.withRewind(Optional.of(ACCEPTED));
+    bench.state = bench.state.withInPlaceRestore(Optional.of(ACCEPTED));
     bench.reachable("n2", 2, LATELY, true, member(2), ACCEPTED);
 
     String done = bench.operation(Kind.RESUME, "").effects().get(0);
 
-    assertEquals(Optional.of(ACCEPTED), bench.state.rewind());
+    assertEquals(Optional.of(ACCEPTED), bench.state.inPlaceRestore());
     assertTrue(done.contains("participates in a pending restore"), done);
   }
 }

@@ -16,20 +16,20 @@ import java.util.List;
  * @param backup the id of the backup
  * @param decided whether the replacement of the data is final
  */
-public record Rewind(
+public record InPlaceRestoreRecord(
     String mark,
     String initiator,
     long clusterId,
     List<String> members,
     String backup,
     boolean decided) {
-  public Rewind {
+  public InPlaceRestoreRecord {
     members = List.copyOf(members);
   }
 
   /** The same order, decided. */
-  public Rewind asDecided() {
-    return new Rewind(mark, initiator, clusterId, members, backup, true);
+  public InPlaceRestoreRecord asDecided() {
+    return new InPlaceRestoreRecord(mark, initiator, clusterId, members, backup, true);
   }
 
   /** Whether the node with this peer URL got the order, with or without TLS. */
@@ -43,7 +43,7 @@ public record Rewind(
   }
 
   /** Whether it is the same order, decided or not. */
-  public boolean isSame(Rewind other) {
+  public boolean isSame(InPlaceRestoreRecord other) {
     return mark.equals(other.mark);
   }
 }
