@@ -38,7 +38,7 @@ public final class Brain {
   /** What is wrong with the nodes that are present, the most urgent first. */
   public static List<HealthProblem> healthProblems(
       ClusterSpec spec, Observation seen, long nowNanos) {
-    if (!seen.hasVitals()) {
+    if (!seen.hasMeasurements()) {
       return List.of();
     }
     return new RuleContext(spec, seen, Memory.fresh(nowNanos), nowNanos).checkup().healthProblems();

@@ -9,9 +9,9 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Everything that a decision is based on.
@@ -37,13 +37,13 @@ public record Observation(
     long wallMillis) {
 
   /** Whether this node or any other has measured anything. */
-  public boolean hasVitals() {
+  public boolean hasMeasurements() {
     for (PeerSighting peer : peers.sightings()) {
-      if (!peer.info().vitals().orElse(Vitals.NONE).equals(Vitals.NONE)) {
+      if (!peer.info().vitals().orElse(Measurements.NONE).equals(Measurements.NONE)) {
         return true;
       }
     }
-    return !etcd.vitals().equals(Vitals.NONE);
+    return !etcd.measurements().equals(Measurements.NONE);
   }
 
   /** Only failures that a user of etcd for this node would mend name this key. */
@@ -69,11 +69,14 @@ public record Observation(
    *
    * @param process whether it runs, and how the last one exited
    * @param data the data directory; while etcd runs, what etcd reports about itself
-   * @param vitals what this node has measured
+   * @param measurements what this node has measured
    * @param leaderId the leader that etcd named when it last answered; 0 for none
    */
   public record LocalEtcd(
-      EtcdProcessState process, Fact<DataDescriptor> data, Vitals vitals, long leaderId) {
+      EtcdProcessState process,
+      Fact<DataDescriptor> data,
+      Measurements measurements,
+      long leaderId) {
 
     public boolean running() {
       return process.running();
@@ -84,8 +87,8 @@ public record Observation(
      * they fail at the network, at TLS or at etcd's limit of open files, it may well serve others.
      */
     public boolean isReached() {
-      return vitals.progress().pid() == process.pid()
-          && vitals.progress().silentMillis() != Vitals.UNKNOWN;
+      return measurements.progress().pid() == process.pid()
+          && measurements.progress().silentMillis() != Measurements.UNKNOWN;
     }
 
     /**

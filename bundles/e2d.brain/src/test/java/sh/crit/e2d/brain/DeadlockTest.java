@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /** An etcd whose database stands still, while Raft goes on voting. */
 class DeadlockTest {
@@ -15,8 +15,8 @@ class DeadlockTest {
 
   private final UnhealthyCluster cluster = new UnhealthyCluster();
 
-  private static Vitals.Progress stuck(long unreachableSeconds, long idleSeconds) {
-    return new Vitals.Progress(
+  private static Measurements.Progress stuck(long unreachableSeconds, long idleSeconds) {
+    return new Measurements.Progress(
         9, unreachableSeconds * 1000, idleSeconds * 1000, true, true, -1, -1, 0);
   }
 
@@ -36,14 +36,14 @@ class DeadlockTest {
 
   @Test
   void aHangIsHealedAtTheLimitOfFilesToo() {
-    cluster.n1.progress = new Vitals.Progress(9, 30_000, 30_000, true, true, -1, -1, 1024);
+    cluster.n1.progress = new Measurements.Progress(9, 30_000, 30_000, true, true, -1, -1, 1024);
     assertEquals(RESTART, cluster.stepWithin(1));
   }
 
   @Test
   void aLeaderThatIsFarBehindGivesUp() {
     cluster.elect(cluster.n1);
-    cluster.n1.progress = new Vitals.Progress(9, 0, 0, true, true, 10_000, 500, 0);
+    cluster.n1.progress = new Measurements.Progress(9, 0, 0, true, true, 10_000, 500, 0);
     assertEquals(2, givingUp().successors().size());
   }
 
@@ -117,7 +117,7 @@ class DeadlockTest {
   @Test
   void theSecondOfTwoWaitsWhileTheFirstLoads() {
     cluster.n1.progress = stuck(200, 200);
-    cluster.n3.progress = new Vitals.Progress(9, 100_000, 0, false, false, -1, -1, 0);
+    cluster.n3.progress = new Measurements.Progress(9, 100_000, 0, false, false, -1, -1, 0);
     assertEquals("", cluster.stepWithin(60));
   }
 
@@ -133,7 +133,7 @@ class DeadlockTest {
 
   @Test
   void theLimitOfOpenFilesIsNamed() {
-    cluster.n1.progress = new Vitals.Progress(9, -1, -1, true, false, -1, -1, 1024);
+    cluster.n1.progress = new Measurements.Progress(9, -1, -1, true, false, -1, -1, 1024);
     assertEquals(
         List.of("etcd on n1 is at its limit of 1024 open files, so new clients cannot connect"),
         cluster.healthProblems());

@@ -6,16 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.api.model.Stance;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 class HealingTest {
   private static final String TAKE = "take over leadership from n2";
-  private static final Vitals.Disk SLOW = new Vitals.Disk(800, 0, "");
-  private static final Vitals.Disk STALLED = new Vitals.Disk(2, 9000, "");
-  private static final Vitals.Progress HUNG =
-      new Vitals.Progress(9, 30_000, 30_000, true, false, 0, 0, 0);
-  private static final Vitals.Comparison N1_DIFFERS =
-      new Vitals.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
+  private static final Measurements.Disk SLOW = new Measurements.Disk(800, 0, "");
+  private static final Measurements.Disk STALLED = new Measurements.Disk(2, 9000, "");
+  private static final Measurements.Progress HUNG =
+      new Measurements.Progress(9, 30_000, 30_000, true, false, 0, 0, 0);
+  private static final Measurements.Comparison N1_DIFFERS =
+      new Measurements.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 3L)));
 
   private final UnhealthyCluster cluster = new UnhealthyCluster();
 
@@ -59,18 +59,18 @@ class HealingTest {
   @Test
   void aLeaderStaysWhileAnotherNodeReachesItsE2d() {
     cluster.present.remove(cluster.n2);
-    cluster.n1.link(cluster.n2, 1, 0, Vitals.Port.GOSSIP);
+    cluster.n1.link(cluster.n2, 1, 0, Measurements.Port.GOSSIP);
     cluster.n3.link(cluster.n2, 1, 0);
     assertNoStepFor(200);
     cluster.n3.links.clear();
-    cluster.n3.link(cluster.n2, 1, 0, Vitals.Port.GOSSIP);
+    cluster.n3.link(cluster.n2, 1, 0, Measurements.Port.GOSSIP);
     assertStepWithin(1, TAKE);
   }
 
   @Test
   void theLeaderStaysWhenAllAreSlow() {
     cluster.n2.disk = SLOW;
-    cluster.n1.disk = new Vitals.Disk(120, 0, "");
+    cluster.n1.disk = new Measurements.Disk(120, 0, "");
     cluster.n3.disk = SLOW;
     assertOnlyHealthProblem("the disks of all members are slow");
     assertNoStepFor(600);
@@ -78,9 +78,9 @@ class HealingTest {
 
   @Test
   void anUnknownFigureIsNeitherUnhealthyNorBetter() {
-    cluster.n1.disk = Vitals.Disk.NONE;
-    cluster.n1.progress = Vitals.Progress.NONE;
-    cluster.n1.cpu = Vitals.Cpu.NONE;
+    cluster.n1.disk = Measurements.Disk.NONE;
+    cluster.n1.progress = Measurements.Progress.NONE;
+    cluster.n1.cpu = Measurements.Cpu.NONE;
     assertEquals(List.of(), cluster.healthProblems());
     cluster.n2.disk = SLOW;
     assertNoStepFor(60);
@@ -96,9 +96,9 @@ class HealingTest {
   @Test
   void anEtcdThatHasNeverAnsweredIsNoPartOfAQuorum() {
     cluster.n2.disk = SLOW;
-    long unknown = Vitals.UNKNOWN;
+    long unknown = Measurements.UNKNOWN;
     cluster.n3.progress =
-        new Vitals.Progress(9, unknown, unknown, false, false, unknown, unknown, 0);
+        new Measurements.Progress(9, unknown, unknown, false, false, unknown, unknown, 0);
     assertNoStepFor(60);
   }
 
@@ -146,19 +146,19 @@ class HealingTest {
 
   @Test
   void aLeaderLacksCpuTimeOnlyBesideABetterVoter() {
-    cluster.n2.cpu = new Vitals.Cpu(80, 9, false);
-    cluster.n1.cpu = new Vitals.Cpu(30, 5, false);
+    cluster.n2.cpu = new Measurements.Cpu(80, 9, false);
+    cluster.n1.cpu = new Measurements.Cpu(30, 5, false);
     cluster.n3.cpu = cluster.n1.cpu;
     assertNoStepFor(60);
-    cluster.n1.cpu = new Vitals.Cpu(0, 1, false);
+    cluster.n1.cpu = new Measurements.Cpu(0, 1, false);
     assertOnlyHealthProblem("n2 is short of CPU");
     assertStepWithin(6, TAKE);
   }
 
   @Test
   void aClosedPortIsBlamedOnItsOwner() {
-    cluster.n1.link(cluster.n3, 1, 0, Vitals.Port.PEER);
-    cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
+    cluster.n1.link(cluster.n3, 1, 0, Measurements.Port.PEER);
+    cluster.n2.link(cluster.n3, 1, 0, Measurements.Port.PEER);
     assertOnlyHealthProblem(
         "the peer port of n3 (http://n3:2380) cannot be reached from n1 and n2");
     assertNoStepFor(60);
@@ -166,8 +166,8 @@ class HealingTest {
 
   @Test
   void aLeaderThatReachesNobodyIsBlamedItself() {
-    cluster.n2.link(cluster.n1, 1, 0, Vitals.Port.PEER);
-    cluster.n2.link(cluster.n3, 1, 0, Vitals.Port.PEER);
+    cluster.n2.link(cluster.n1, 1, 0, Measurements.Port.PEER);
+    cluster.n2.link(cluster.n3, 1, 0, Measurements.Port.PEER);
     cluster.n1.link(cluster.n3, 1, 0);
     assertOnlyHealthProblem("n2 cannot reach the peer ports of n1 and n3");
     assertNoStepFor(15);
@@ -195,7 +195,7 @@ class HealingTest {
 
   @Test
   void aHungEtcdIsRestartedAfterHalfAMinute() {
-    cluster.n1.progress = new Vitals.Progress(9, 29_000, 29_000, true, false, 0, 0, 0);
+    cluster.n1.progress = new Measurements.Progress(9, 29_000, 29_000, true, false, 0, 0, 0);
     assertOnlyHealthProblem("etcd on n1 hangs");
     assertNoStepFor(1);
     cluster.n1.progress = HUNG;
@@ -204,10 +204,10 @@ class HealingTest {
 
   @Test
   void anEtcdThatWorksOrWaitsIsLeftAlone() {
-    cluster.n1.progress = new Vitals.Progress(9, 900_000, 0, false, false, 0, 0, 0);
+    cluster.n1.progress = new Measurements.Progress(9, 900_000, 0, false, false, 0, 0, 0);
     assertNoStepFor(5);
     cluster.quorum = false;
-    cluster.n1.progress = new Vitals.Progress(9, 900_000, 900_000, false, true, 0, 0, 0);
+    cluster.n1.progress = new Measurements.Progress(9, 900_000, 900_000, false, true, 0, 0, 0);
     assertNoStepFor(5);
     cluster.n1.progress = HUNG;
     cluster.n1.disk = STALLED;
@@ -216,7 +216,7 @@ class HealingTest {
 
   @Test
   void theFiguresOfAPreviousProcessRestartNothing() {
-    cluster.n1.progress = new Vitals.Progress(8, 90_000, 90_000, true, false, 0, 0, 0);
+    cluster.n1.progress = new Measurements.Progress(8, 90_000, 90_000, true, false, 0, 0, 0);
     assertNoStepFor(5);
   }
 
@@ -246,7 +246,7 @@ class HealingTest {
   @Test
   void anEtcdThatIsNotMeasuredYetIsNoPartOfAQuorum() {
     cluster.n1.comparison = N1_DIFFERS;
-    cluster.n3.progress = Vitals.Progress.NONE;
+    cluster.n3.progress = Measurements.Progress.NONE;
     assertNoStepFor(5);
     cluster.n3.progress = UnhealthyCluster.SERVING;
     assertStepWithin(1, "leave cluster");
@@ -256,9 +256,9 @@ class HealingTest {
   void aMajorityThatHasSplitSinceDoesNotVouchForTheLeader() {
     List<List<Long>> split = List.of(List.of(2L), List.of(3L));
     cluster.n1.comparison = N1_DIFFERS;
-    cluster.n2.comparison = new Vitals.Comparison(UnhealthyCluster.ID, 10, split);
+    cluster.n2.comparison = new Measurements.Comparison(UnhealthyCluster.ID, 10, split);
     assertNoStepFor(5);
-    cluster.n2.comparison = new Vitals.Comparison(UnhealthyCluster.ID, 8, split);
+    cluster.n2.comparison = new Measurements.Comparison(UnhealthyCluster.ID, 8, split);
     assertNoStepFor(5);
     cluster.n2.comparison = N1_DIFFERS;
     assertStepWithin(1, "leave cluster");
@@ -268,7 +268,7 @@ class HealingTest {
   void anEarlierMajorityDoesNotOverruleTheLeadersOwnDoubt() {
     cluster.n1.comparison = N1_DIFFERS;
     cluster.n2.comparison =
-        new Vitals.Comparison(UnhealthyCluster.ID, 10, List.of(List.of(1L), List.of(2L)));
+        new Measurements.Comparison(UnhealthyCluster.ID, 10, List.of(List.of(1L), List.of(2L)));
     assertNoStepFor(5);
   }
 
@@ -281,8 +281,8 @@ class HealingTest {
 
   @Test
   void aCrashLoopNamesLimitAndDatabase() {
-    cluster.n3.crashes = new Vitals.Crashes(3, true, "");
-    cluster.n3.ram = new Vitals.Ram(400 << 20, 99, 360 << 20);
+    cluster.n3.crashes = new Measurements.Crashes(3, true, "");
+    cluster.n3.ram = new Measurements.Ram(400 << 20, 99, 360 << 20);
     assertOnlyHealthProblem(
         "lack of memory (the limit is 400.0 MiB, and the database has 360.0 MiB)");
   }
@@ -310,7 +310,7 @@ class HealingTest {
   void aMemberThatMayReceiveASnapshotGetsAsLongAsALearner() {
     cluster.elect(cluster.n1);
     cluster.present.add(cluster.spare);
-    cluster.n3.progress = new Vitals.Progress(9, 0, 0, true, true, 20_000, 1595, 0);
+    cluster.n3.progress = new Measurements.Progress(9, 0, 0, true, true, 20_000, 1595, 0);
     assertOnlyHealthProblem("n3 is 20 s behind the other members and lacks 1595 revisions");
     assertNoStepFor(1801);
     assertStepWithin(1, "(n3) so that a spare");
@@ -338,7 +338,7 @@ class HealingTest {
   @Test
   void nothingChangesWithoutAMajorityForOneVersion() {
     cluster.n1.comparison =
-        new Vitals.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 55L)));
+        new Measurements.Comparison(UnhealthyCluster.ID, 9, List.of(List.of(1L), List.of(2L, 55L)));
     assertOnlyHealthProblem("no version has a majority: n1 against n2");
     assertNoStepFor(60);
   }

@@ -15,17 +15,18 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Three members and a possible spare, n1 to n4, as n1 sees them second by second. */
 final class UnhealthyCluster {
   static final long ID = 77;
-  static final Vitals.Disk FAST = new Vitals.Disk(2, 0, "");
-  static final Vitals.Progress SERVING = new Vitals.Progress(9, 0, 0, true, true, 0, 0, 0);
+  static final Measurements.Disk FAST = new Measurements.Disk(2, 0, "");
+  static final Measurements.Progress SERVING =
+      new Measurements.Progress(9, 0, 0, true, true, 0, 0, 0);
 
   final Node n1 = new Node(1);
   final Node n2 = new Node(2);
@@ -44,13 +45,13 @@ final class UnhealthyCluster {
 
   final class Node {
     final int id;
-    Vitals.Disk disk = FAST;
-    Vitals.Cpu cpu = new Vitals.Cpu(0, 1, false);
-    Vitals.Ram ram = Vitals.Ram.NONE;
-    Vitals.Progress progress = SERVING;
-    Vitals.Crashes crashes = Vitals.Crashes.NONE;
-    Vitals.Comparison comparison = Vitals.Comparison.NONE;
-    final List<Vitals.Link> links = new ArrayList<>();
+    Measurements.Disk disk = FAST;
+    Measurements.Cpu cpu = new Measurements.Cpu(0, 1, false);
+    Measurements.Ram ram = Measurements.Ram.NONE;
+    Measurements.Progress progress = SERVING;
+    Measurements.Crashes crashes = Measurements.Crashes.NONE;
+    Measurements.Comparison comparison = Measurements.Comparison.NONE;
+    final List<Measurements.Link> links = new ArrayList<>();
     Stance stance = Stance.ACTIVE;
     NodeStatus status = NodeStatus.RUNNING;
 
@@ -58,13 +59,13 @@ final class UnhealthyCluster {
       this.id = id;
     }
 
-    void link(Node to, long roundTrip, long ahead, Vitals.Port... unreachable) {
-      links.add(new Vitals.Link(url(to.id, 2380), List.of(unreachable), roundTrip, ahead));
+    void link(Node to, long roundTrip, long ahead, Measurements.Port... unreachable) {
+      links.add(new Measurements.Link(url(to.id, 2380), List.of(unreachable), roundTrip, ahead));
     }
 
-    Vitals vitals() {
-      return new Vitals(
-          Vitals.Timers.DEFAULT, disk, cpu, ram, progress, crashes, links, comparison);
+    Measurements measurements() {
+      return new Measurements(
+          Measurements.Timers.DEFAULT, disk, cpu, ram, progress, crashes, links, comparison);
     }
 
     DataDescriptor data() {
@@ -95,7 +96,7 @@ final class UnhealthyCluster {
               Optional.empty(),
               0,
               Optional.empty(),
-              Optional.of(vitals()),
+              Optional.of(measurements()),
               Optional.empty(),
               Optional.empty()),
           now);
@@ -144,7 +145,7 @@ final class UnhealthyCluster {
         new Observation.LocalEtcd(
             new EtcdProcessState(true, 9, false, 0, Optional.empty()),
             known(n1.data()),
-            n1.vitals(),
+            n1.measurements(),
             leader),
         NodeState.NEW.withName("n1").withStance(n1.stance),
         new Observation.Peers(

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.EtcdFlags;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * A node's configuration, with every default and address resolved and every path absolute. It may

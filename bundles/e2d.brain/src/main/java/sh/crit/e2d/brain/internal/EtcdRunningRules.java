@@ -23,10 +23,10 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Rules while the local etcd runs. Usually nothing is to be done, except to promote a learner. */
 final class EtcdRunningRules {
@@ -140,7 +140,7 @@ final class EtcdRunningRules {
   }
 
   private static Optional<String> whyNotServing(MeasuredNode self) {
-    Vitals.Progress progress = self.vitals().progress();
+    Measurements.Progress progress = self.measurements().progress();
     if (progress.reachedFileLimit() > 0) {
       return Optional.of("is at its limit of open files");
     }

@@ -36,12 +36,12 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.RecoveryRecord;
 import sh.crit.e2d.internal.cluster.RestoreTrace;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * The situation of one case, built line by line. Defaults: node n1 of size 3, no data, no etcd, no
@@ -65,7 +65,7 @@ final class Facts {
   private EtcdProcessState process =
       new EtcdProcessState(false, 0, false, before(Duration.ofMinutes(1)), Optional.empty());
   private final List<Ballot> votes = new ArrayList<>();
-  private Vitals.Progress progress = Vitals.Progress.NONE;
+  private Measurements.Progress progress = Measurements.Progress.NONE;
   private boolean committed;
   private Stance stance = Stance.ACTIVE;
   private boolean heldData;
@@ -120,7 +120,7 @@ final class Facts {
     Observation seen =
         new Observation(
             self,
-            new Observation.LocalEtcd(process, data, vitals(), 0),
+            new Observation.LocalEtcd(process, data, measurements(), 0),
             new NodeState(
                 name,
                 stance,
@@ -146,9 +146,9 @@ final class Facts {
     return Brain.decide(spec(), seen, memory, NOW);
   }
 
-  private Vitals vitals() {
-    Vitals none = Vitals.NONE;
-    return new Vitals(
+  private Measurements measurements() {
+    Measurements none = Measurements.NONE;
+    return new Measurements(
         none.timers(),
         none.disk(),
         none.processor(),
@@ -230,10 +230,12 @@ final class Facts {
                 true, 4711, words.accept("adopted"), before(since), Optional.empty());
       }
       case "awaits-peers" ->
-          progress = new Vitals.Progress(4711, 60_000, 60_000, false, true, -1, -1, 0);
-      case "loads" -> progress = new Vitals.Progress(4711, 60_000, 0, false, false, -1, -1, 0);
-      case "hangs" -> progress = new Vitals.Progress(4711, 60_000, 60_000, true, true, -1, -1, 0);
-      case "answers" -> progress = new Vitals.Progress(4711, 0, 0, true, true, 0, 0, 0);
+          progress = new Measurements.Progress(4711, 60_000, 60_000, false, true, -1, -1, 0);
+      case "loads" ->
+          progress = new Measurements.Progress(4711, 60_000, 0, false, false, -1, -1, 0);
+      case "hangs" ->
+          progress = new Measurements.Progress(4711, 60_000, 60_000, true, true, -1, -1, 0);
+      case "answers" -> progress = new Measurements.Progress(4711, 0, 0, true, true, 0, 0, 0);
       case "ended" -> {
         EtcdExit.Reason reason = words.oneOf(EtcdExit.Reason.class);
         String detail = words.accept("saying") ? words.take("what it said") : "";

@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Observations of a node in a cluster of three that hears no other. */
 public final class Observations {
@@ -52,7 +52,7 @@ public final class Observations {
         new Observation.LocalEtcd(
             new EtcdProcessState(running, running ? 7 : 0, false, 1, lastExit),
             new Fact.Known<>(data, "data directory", 9),
-            Vitals.NONE,
+            Measurements.NONE,
             0),
         NodeState.NEW.withName("n1").withHeldData(true),
         new Observation.Peers(

@@ -38,12 +38,12 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.cluster.StoreStanding;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
@@ -95,8 +95,8 @@ public final class OperationBench {
   /** The scheme of the node's URLs. The cluster may use another. */
   public String scheme = "http:";
 
-  /** The vitals of the peers that are heard from now on. */
-  public Vitals seenVitals = Vitals.NONE;
+  /** The measurements of the peers that are heard from now on. */
+  public Measurements seenMeasurements = Measurements.NONE;
 
   public Optional<OwnerInfo> seenOwner =
       Optional.of(new OwnerInfo("", "", OwnerInfo.State.NONE, "", ""));
@@ -134,7 +134,7 @@ public final class OperationBench {
         backups,
         preChangeBackup,
         questions,
-        () -> Vitals.NONE,
+        () -> Measurements.NONE,
         new OwnerParts(
             () ->
                 Optional.of(claimant ->
@@ -204,7 +204,7 @@ public final class OperationBench {
                 inPlaceRestore,
                 0,
                 Optional.empty(),
-                Optional.of(seenVitals),
+                Optional.of(seenMeasurements),
                 Optional.empty(),
                 seenOwner),
             scheduler.nanos() - ago.toNanos()));

@@ -16,10 +16,10 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * The message in which a node announces its state to its peers.
@@ -48,7 +48,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
 
   private static final Type BACKUP = new TypeToken<Optional<BackupState>>() {}.getType();
 
-  private static final Type VITALS = new TypeToken<Optional<Vitals>>() {}.getType();
+  private static final Type MEASUREMENTS = new TypeToken<Optional<Measurements>>() {}.getType();
   private static final Type MACHINE = new TypeToken<Optional<MachineInfo>>() {}.getType();
   private static final Type OWNER = new TypeToken<Optional<OwnerInfo>>() {}.getType();
 
@@ -79,8 +79,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(MACHINE, reader(MachineInfo.class))
           .registerTypeAdapter(OWNER, writer())
           .registerTypeAdapter(OWNER, reader(OwnerInfo.class))
-          .registerTypeAdapter(VITALS, writer())
-          .registerTypeAdapter(VITALS, vitals())
+          .registerTypeAdapter(MEASUREMENTS, writer())
+          .registerTypeAdapter(MEASUREMENTS, measurements())
           .create();
 
   /** Java looks them up anew at each call, which takes longer than to parse a message. */
@@ -101,11 +101,11 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
     return (json, type, context) -> Optional.ofNullable(context.deserialize(json, content));
   }
 
-  /** Vitals that cannot be read are unknown. They must not make a node look absent. */
-  private static JsonDeserializer<Optional<Vitals>> vitals() {
+  /** Measurements that cannot be read are unknown. They must not make a node look absent. */
+  private static JsonDeserializer<Optional<Measurements>> measurements() {
     return (json, type, context) -> {
       try {
-        Vitals read = context.deserialize(json, Vitals.class);
+        Measurements read = context.deserialize(json, Measurements.class);
         requireComplete("vitals", read);
         return Optional.of(read);
       } catch (IOException | RuntimeException e) {

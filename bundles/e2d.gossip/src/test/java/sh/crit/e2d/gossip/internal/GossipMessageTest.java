@@ -22,13 +22,13 @@ import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.internal.cluster.MachineInfo;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.OwnerInfo;
 import sh.crit.e2d.internal.cluster.RecoveryBallot;
 import sh.crit.e2d.internal.cluster.RestoreTerms;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 class GossipMessageTest {
   private static final NodeInfo FULL =
@@ -95,15 +95,15 @@ class GossipMessageTest {
   }
 
   @Test
-  void vitalsOfALaterVersionAreUnknownAndTheRestIsRead() throws IOException {
-    String known = new Gson().toJson(Vitals.NONE);
+  void measurementsOfALaterVersionAreUnknownAndTheRestIsRead() throws IOException {
+    String known = new Gson().toJson(Measurements.NONE);
     String later =
         known.replace("\"links\":[]", "\"links\":[{\"peerUrl\":\"u\",\"unreachable\":[\"WEB\"]}]");
     String text =
         text(GossipMessage.of(5, FULL))
             .replace("\"letGoBy\"", "\"vitals\":" + known + ",\"letGoBy\"");
 
-    assertEquals(Optional.of(Vitals.NONE), decode(text).node().vitals());
+    assertEquals(Optional.of(Measurements.NONE), decode(text).node().vitals());
     assertEquals(FULL, decode(text.replace(known, later)).node());
   }
 

@@ -50,7 +50,7 @@ public record NodeInfo(
     Optional<InPlaceRestoreRecord> rewind,
     long letGoBy,
     Optional<BackupState> backup,
-    Optional<Vitals> vitals,
+    Optional<Measurements> vitals,
     Optional<MachineInfo> machine,
     Optional<OwnerInfo> owner) {
   /** Absent fields are left out of a message, and nodes before 1.1.0 do not know all of them. */

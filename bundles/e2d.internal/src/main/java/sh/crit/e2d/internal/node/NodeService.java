@@ -8,7 +8,7 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.api.service.HealthView;
 import sh.crit.e2d.api.service.StatusView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.operation.PastOperationView;
@@ -84,7 +84,7 @@ public interface NodeService extends Appliance {
   List<RestoreView> restores();
 
   /** What this node has last measured. Never blocks. */
-  Vitals vitals();
+  Measurements measurements();
 
   /**
    * The space in the database of this node's etcd, as of the last check some seconds ago; empty if

@@ -85,7 +85,7 @@ final class OwnShare implements AutoCloseable {
         redactor -> OwnLogFilter.filter(require(RecentLog.class).text().lines(), redactor));
     view("decisions.json", () -> require(NodeService.class).explain(DECISIONS));
     view("orders.json", () -> require(NodeService.class).pastOperations());
-    view("vitals.json", () -> require(NodeService.class).vitals());
+    view("vitals.json", () -> require(NodeService.class).measurements());
     view("status.json", () -> require(NodeService.class).nodeStatus());
     view("plan.json", () -> require(NodeService.class).plan());
     view("health.json", () -> require(NodeService.class).healthChecks());

@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
@@ -25,13 +25,13 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.vitals.DataComparison;
-import sh.crit.e2d.internal.vitals.VitalsSource;
+import sh.crit.e2d.internal.vitals.MeasurementSource;
 import sh.crit.e2d.vitals.internal.content.ConsistencyMonitor;
 import sh.crit.e2d.vitals.internal.links.ClusterDoctor;
 import sh.crit.e2d.vitals.internal.links.Doctor;
 import sh.crit.e2d.vitals.internal.links.LinkMonitor;
 import sh.crit.e2d.vitals.internal.local.EtcdAsker;
-import sh.crit.e2d.vitals.internal.local.LocalVitals;
+import sh.crit.e2d.vitals.internal.local.LocalMeasurements;
 
 /** Starts the measurements and collects their figures. They begin anew when a service changes. */
 @Component(
@@ -39,7 +39,7 @@ import sh.crit.e2d.vitals.internal.local.LocalVitals;
     configurationPid = "sh.crit.e2d.vitals",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = VitalsConfig.class)
-public final class VitalsComponent implements VitalsSource, WarningSource, Doctor {
+public final class VitalsComponent implements MeasurementSource, WarningSource, Doctor {
   @Reference EtcdProcess process;
   @Reference EtcdCluster cluster;
   @Reference EtcdStatistics statistics;
@@ -48,8 +48,8 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   @Reference Questions questions;
   @Reference private volatile List<PlatformCheck> platforms = List.of();
 
-  private Vitals.Timers timers;
-  private LocalVitals local;
+  private Measurements.Timers timers;
+  private LocalMeasurements local;
   private LinkMonitor links;
   private ClusterDoctor doctor;
   private ConsistencyMonitor content;
@@ -57,10 +57,10 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
 
   @Activate
   void activate(BundleContext context, VitalsConfig config) {
-    timers = new Vitals.Timers(config.heartbeatMillis(), config.electionMillis());
+    timers = new Measurements.Timers(config.heartbeatMillis(), config.electionMillis());
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     EtcdAsker asker = new EtcdAsker(cluster, statistics, config.clientUrl());
-    local = new LocalVitals(files, timers, process, asker, gossip);
+    local = new LocalMeasurements(files, timers, process, asker, gossip);
     links = LinkMonitor.start(gossip, questions);
     doctor =
         new ClusterDoctor(
@@ -121,8 +121,8 @@ public final class VitalsComponent implements VitalsSource, WarningSource, Docto
   }
 
   @Override
-  public Vitals vitals() {
-    return new Vitals(
+  public Measurements measurements() {
+    return new Measurements(
         timers,
         local.disk(),
         local.cpu(),

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.internal.cluster.HealthProblem;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 
-/** The health problems of the cluster, and this node's vitals and healings, as metrics. */
+/** The health problems of the cluster, and this node's measurements and healings, as metrics. */
 final class HealthProblemMetrics {
   private static final double MILLIS = 1000;
   private static final double PERCENT = 100;
@@ -21,23 +21,28 @@ final class HealthProblemMetrics {
     this.metrics = metrics;
   }
 
-  void add(List<HealthProblem> healthProblems, Vitals vitals, List<ExplanationView> decisions) {
+  void add(
+      List<HealthProblem> healthProblems,
+      Measurements measurements,
+      List<ExplanationView> decisions) {
     healthProblems(healthProblems);
     healings(decisions);
-    disk(vitals.disk());
-    resources(vitals.processor(), vitals.ram());
-    progress(vitals.progress());
-    if (!vitals.equals(Vitals.NONE)) {
+    disk(measurements.disk());
+    resources(measurements.processor(), measurements.ram());
+    progress(measurements.progress());
+    if (!measurements.equals(Measurements.NONE)) {
       metrics.gauge(
-          "e2d_etcd_crashes", "Crashes of etcd since it was last stable", vitals.crashes().count());
+          "e2d_etcd_crashes",
+          "Crashes of etcd since it was last stable",
+          measurements.crashes().count());
     }
     Set<String> peers = new HashSet<>();
-    vitals.links().stream().filter(link -> peers.add(link.peerUrl())).forEach(this::link);
-    if (!vitals.comparison().versions().isEmpty()) {
+    measurements.links().stream().filter(link -> peers.add(link.peerUrl())).forEach(this::link);
+    if (!measurements.comparison().versions().isEmpty()) {
       metrics.gauge(
           "e2d_data_versions",
           "Versions of the data at the last comparison, 1 if all members agree",
-          vitals.comparison().versions().size());
+          measurements.comparison().versions().size());
     }
   }
 
@@ -71,9 +76,9 @@ final class HealthProblemMetrics {
     }
   }
 
-  private void disk(Vitals.Disk disk) {
+  private void disk(Measurements.Disk disk) {
     known("e2d_disk_sync_seconds", "Median fsync latency", disk.syncMillis(), MILLIS);
-    if (!disk.equals(Vitals.Disk.NONE)) {
+    if (!disk.equals(Measurements.Disk.NONE)) {
       known(
           "e2d_disk_stalled_seconds",
           "Duration of the current write stall",
@@ -83,7 +88,7 @@ final class HealthProblemMetrics {
     }
   }
 
-  private void resources(Vitals.Cpu cpu, Vitals.Ram ram) {
+  private void resources(Measurements.Cpu cpu, Measurements.Ram ram) {
     known(
         "e2d_etcd_cpu_wait_ratio",
         "Fraction of time that etcd waits for CPU",
@@ -94,7 +99,7 @@ final class HealthProblemMetrics {
         "The time that etcd runs or waits, divided by the time that it runs",
         cpu.slowdown(),
         1);
-    if (cpu.waitPercent() != Vitals.UNKNOWN) {
+    if (cpu.waitPercent() != Measurements.UNKNOWN) {
       metrics.gauge(
           "e2d_etcd_cpu_throttled",
           "Whether the cgroup CPU limit throttles etcd",
@@ -108,7 +113,7 @@ final class HealthProblemMetrics {
         PERCENT);
   }
 
-  private void progress(Vitals.Progress progress) {
+  private void progress(Measurements.Progress progress) {
     known(
         "e2d_etcd_silent_seconds",
         "How long etcd has been unresponsive",
@@ -122,14 +127,14 @@ final class HealthProblemMetrics {
     known("e2d_etcd_behind_revisions", "Revisions that etcd lacks", progress.behindRevisions(), 1);
   }
 
-  private void link(Vitals.Link link) {
+  private void link(Measurements.Link link) {
     metrics.labelled(
         "e2d_peer_unreachable_ports",
         "Ports of another node that this one cannot reach",
         "peer",
         link.peerUrl(),
         link.unreachable().size());
-    if (link.roundTripMillis() != Vitals.UNKNOWN) {
+    if (link.roundTripMillis() != Measurements.UNKNOWN) {
       metrics.labelled(
           "e2d_peer_round_trip_seconds",
           "The shortest of the last round trips to another node",
@@ -148,7 +153,7 @@ final class HealthProblemMetrics {
   }
 
   private void known(String name, String help, long figure, double perUnit) {
-    if (figure != Vitals.UNKNOWN) {
+    if (figure != Measurements.UNKNOWN) {
       metrics.gauge(name, help, figure / perUnit);
     }
   }

@@ -97,7 +97,7 @@ final class Metrics {
     health(metrics, core.healthChecks());
     decisions(metrics, core.explain(1));
     new HealthProblemMetrics(metrics)
-        .add(status.ailments(), core.vitals(), core.explain(Integer.MAX_VALUE));
+        .add(status.ailments(), core.measurements(), core.explain(Integer.MAX_VALUE));
   }
 
   private static void companion(MetricsText metrics, CompanionView part) {

@@ -13,8 +13,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
@@ -58,7 +58,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   volatile Optional<EtcdUsers> users = Optional.empty();
   public volatile boolean there = true;
   public volatile List<HealthProblem> healthProblems = List.of();
-  public volatile Vitals vitals = Vitals.NONE;
+  public volatile Measurements measurements = Measurements.NONE;
   private volatile List<RestoreView> restores = List.of();
   public volatile int situation = 2;
   public volatile boolean backups = true;
@@ -278,8 +278,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public Vitals vitals() {
-    return vitals;
+  public Measurements measurements() {
+    return measurements;
   }
 
   void deleteNamespace(String name) {
@@ -301,16 +301,16 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   /** Gives n1 a slow disk, all figures, and a healing in its past. */
   void fallUnhealthy() {
     situation = 24;
-    vitals =
-        new Vitals(
-            Vitals.Timers.DEFAULT,
-            new Vitals.Disk(850, 0, ""),
-            new Vitals.Cpu(20, 2, false),
-            new Vitals.Ram(1 << 30, 40, 4096),
-            new Vitals.Progress(7, 0, 0, true, true, 0, 0, 0),
-            Vitals.Crashes.NONE,
-            List.of(new Vitals.Link("http://127.0.0.3:2380", List.of(), 2, -1500)),
-            new Vitals.Comparison(1, 9, List.of(List.of(1L, 3L))));
+    measurements =
+        new Measurements(
+            Measurements.Timers.DEFAULT,
+            new Measurements.Disk(850, 0, ""),
+            new Measurements.Cpu(20, 2, false),
+            new Measurements.Ram(1 << 30, 40, 4096),
+            new Measurements.Progress(7, 0, 0, true, true, 0, 0, 0),
+            Measurements.Crashes.NONE,
+            List.of(new Measurements.Link("http://127.0.0.3:2380", List.of(), 2, -1500)),
+            new Measurements.Comparison(1, 9, List.of(List.of(1L, 3L))));
     healthProblems =
         List.of(
             new HealthProblem(

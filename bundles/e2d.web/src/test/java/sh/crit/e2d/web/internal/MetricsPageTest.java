@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.standby.StandbyView;
 
@@ -96,12 +96,12 @@ class MetricsPageTest {
   }
 
   @Test
-  void vitalsAreInBaseUnitsAndUnknownOnesAreAbsent() {
+  void measurementsAreInBaseUnitsAndUnknownOnesAreAbsent() {
     assertTrue(metrics.contains("\ne2d_ailment{cause=\"SLOW_DISK\",member=\"n1\"} 1.0\n"), metrics);
     assertTrue(metrics.contains("\ne2d_disk_sync_seconds 0.85\n"), metrics);
     assertTrue(metrics.contains("\ne2d_memory_used_ratio 0.4\n"), metrics);
     MetricsText unknown = new MetricsText();
-    new HealthProblemMetrics(unknown).add(List.of(), Vitals.NONE, List.of());
+    new HealthProblemMetrics(unknown).add(List.of(), Measurements.NONE, List.of());
     assertEquals(0, unknown.all().size());
   }
 }

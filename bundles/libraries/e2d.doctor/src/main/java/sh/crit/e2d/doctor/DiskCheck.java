@@ -22,7 +22,7 @@ import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.SyncTime;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * Measures how long the disk of the data needs to sync. It leaves no file or directory behind.

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * Checks the way from one node to another. Each method blocks for some seconds at most.

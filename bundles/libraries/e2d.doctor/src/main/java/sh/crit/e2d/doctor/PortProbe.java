@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import sh.crit.e2d.api.model.HostPort;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
 
 /**
  * One attempt to connect to a port, which the program behind the port does not notice.
@@ -112,7 +112,7 @@ public record PortProbe(HostPort address, Outcome outcome, long millis) {
   }
 
   private static PortProbe failure(HostPort address, Outcome outcome) {
-    return new PortProbe(address, outcome, Vitals.UNKNOWN);
+    return new PortProbe(address, outcome, Measurements.UNKNOWN);
   }
 
   public boolean isOpen() {

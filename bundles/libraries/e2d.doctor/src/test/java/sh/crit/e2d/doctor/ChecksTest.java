@@ -19,8 +19,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.service.DoctorView.Result;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 class ChecksTest {

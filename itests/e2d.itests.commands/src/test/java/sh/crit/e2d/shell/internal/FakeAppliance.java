@@ -11,7 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.internal.node.ExplanationView;
@@ -127,8 +127,8 @@ public final class FakeAppliance implements ClusterManager {
   }
 
   @Override
-  public Vitals vitals() {
-    return Vitals.NONE;
+  public Measurements measurements() {
+    return Measurements.NONE;
   }
 
   @Override

@@ -50,7 +50,7 @@ class BrokenHealerSimTest {
     return also(
         Situation.HUNG_ETCD,
         seen ->
-            seen.etcd().vitals().progress().silentMillis() > 30_000
+            seen.etcd().measurements().progress().silentMillis() > 30_000
                 ? Optional.of(
                     new Step.AbortEtcd(seen.etcd().process().pid(), seen.self().clientUrl()))
                 : Optional.empty());
@@ -67,7 +67,11 @@ class BrokenHealerSimTest {
                     cluster.members().stream()
                         .filter(m -> m.isAt(seen.self().peerUrl()))
                         .filter(m ->
-                            seen.etcd().vitals().comparison().versions().contains(List.of(m.id())))
+                            seen.etcd()
+                                .measurements()
+                                .comparison()
+                                .versions()
+                                .contains(List.of(m.id())))
                         .findFirst()
                         .map(m -> new Step.Leave(cluster, m))));
   }

@@ -10,9 +10,9 @@ import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /** Observations as the broken brains misread them. */
 final class FalseObservations {
@@ -95,7 +95,7 @@ final class FalseObservations {
             process.running(), process.pid(), process.adopted(), process.sinceNanos(), exit);
     return new Observation(
         seen.self(),
-        new Observation.LocalEtcd(believed, seen.etcd().data(), Vitals.NONE, 0),
+        new Observation.LocalEtcd(believed, seen.etcd().data(), Measurements.NONE, 0),
         seen.state(),
         seen.peers(),
         seen.cluster(),

@@ -63,7 +63,7 @@ public record FaultSchedule(
     return of(plan, kinds);
   }
 
-  /** Whether members fall unhealthy. Only then do nodes measure their vitals. */
+  /** Whether members fall unhealthy. Only then do nodes measure their measurements. */
   boolean hasImpairment() {
     return !Collections.disjoint(kinds, FaultKind.UNHEALTHY);
   }

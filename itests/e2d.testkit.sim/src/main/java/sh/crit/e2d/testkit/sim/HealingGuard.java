@@ -225,7 +225,7 @@ final class HealingGuard {
                     && s.info().data().isOf(basis.clusterId(), basis.leaderId()))
             .flatMap(s -> s.info().vitals().stream())
             .limit(1)
-            .flatMap(vitals -> vitals.comparison().versions().stream())
+            .flatMap(measurements -> measurements.comparison().versions().stream())
             .map(ids -> ids.stream().filter(id -> basis.member(id).isPresent()).toList())
             .filter(ids -> !ids.isEmpty())
             .toList();

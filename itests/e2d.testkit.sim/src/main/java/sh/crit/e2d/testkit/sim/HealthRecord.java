@@ -29,7 +29,7 @@ final class HealthRecord {
     BROKEN_LINK,
     /** It has no data. */
     EMPTY,
-    /** Other nodes cannot know its vitals, or its appliance has no memory of this time. */
+    /** Other nodes cannot know its measurements, or its appliance has no memory of this time. */
     UNKNOWN
   }
 

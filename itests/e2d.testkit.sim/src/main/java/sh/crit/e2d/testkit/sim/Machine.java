@@ -241,9 +241,9 @@ final class Machine {
     SimScheduler scheduler = life.scheduler;
     EtcdCluster client = client(scheduler);
     SimProcess process = life.process;
-    SimVitals vitals = new SimVitals(sim, this, process, scheduler);
+    SimMeasurements measurements = new SimMeasurements(sim, this, process, scheduler);
     if (sim.schedule().hasImpairment()) {
-      vitals.start();
+      measurements.start();
     }
     return new EngineParts(
         scheduler,
@@ -257,7 +257,7 @@ final class Machine {
         new SimRestorer(sim.store(), new Others(), diskContent, host, scheduler),
         new SimPreChangeBackup(sim, host, client, scheduler),
         new SimQuestions(),
-        vitals,
+        measurements,
         new SimOwnership(sim, this, scheduler).parts());
   }
 
@@ -412,7 +412,7 @@ final class Machine {
     return measures;
   }
 
-  /** Gives the node its vitals, or takes them away. */
+  /** Gives the node its measurements, or takes them away. */
   void measure(boolean on) {
     if (measures != on) {
       sim.world().note("n%d has %s", node() + 1, on ? "vitals" : "no vitals");

@@ -12,11 +12,11 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
- * Judges the vitals of all present nodes. Each gets one health problem at most: the one that
+ * Judges the measurements of all present nodes. Each gets one health problem at most: the one that
  * explains its others. It needs no quorum, because an unhealthy member may be the reason why there
  * is none.
  */
@@ -40,7 +40,7 @@ public final class Checkup {
             context.cluster().map(ClusterReading::clusterId).orElse(context.data().clusterId()),
             members);
     slowness = new Slowness(nodes, quorum());
-    if (context.seen().hasVitals()) {
+    if (context.seen().hasMeasurements()) {
       judge();
     }
   }
@@ -56,12 +56,12 @@ public final class Checkup {
           .or(() -> files(node))
           .or(() -> slowness.disk(node))
           .or(() -> slowness.cpu(node))
-          .or(() -> links.port(node, Vitals.Port.PEER))
+          .or(() -> links.port(node, Measurements.Port.PEER))
           .or(() -> slowness.links(node))
           .or(() -> behind(node))
           .or(() -> memory(node))
-          .or(() -> links.port(node, Vitals.Port.CLIENT))
-          .or(() -> links.port(node, Vitals.Port.GOSSIP))
+          .or(() -> links.port(node, Measurements.Port.CLIENT))
+          .or(() -> links.port(node, Measurements.Port.GOSSIP))
           .or(() -> links.clock(node))
           .ifPresent(healthProblem -> byName.put(node.name(), healthProblem));
     }
@@ -112,8 +112,8 @@ public final class Checkup {
   /** Whether a node reaches a quorum that can be relied on, counting only some of the voters. */
   public boolean reachesQuorum(MeasuredNode from, Predicate<MeasuredNode> counts) {
     return nodes.stream()
-            .filter(
-                n -> counts.test(n) && n.votes() && !Reachability.isCut(from, n, Vitals.Port.PEER))
+            .filter(n ->
+                counts.test(n) && n.votes() && !Reachability.isCut(from, n, Measurements.Port.PEER))
             .count()
         >= quorum();
   }
@@ -140,7 +140,7 @@ public final class Checkup {
 
   /** Whether its etcd shows all signs of a hang, whatever the state of its disk. */
   public boolean seemsHung(MeasuredNode node) {
-    Vitals.Progress progress = node.vitals().progress();
+    Measurements.Progress progress = node.measurements().progress();
     return node.running()
         && Math.min(progress.silentMillis(), progress.idleMillis()) >= HUNG_MILLIS
         && (!progress.answersPeers() || progress.served());
@@ -154,7 +154,7 @@ public final class Checkup {
             "etcd on "
                 + node.name()
                 + " hangs: it has not answered or made progress for "
-                + HumanText.millis(node.vitals().progress().idleMillis()),
+                + HumanText.millis(node.measurements().progress().idleMillis()),
             remedyForHang(node));
   }
 
@@ -170,7 +170,7 @@ public final class Checkup {
   }
 
   private static Optional<HealthProblem> files(MeasuredNode node) {
-    long limit = node.vitals().progress().reachedFileLimit();
+    long limit = node.measurements().progress().reachedFileLimit();
     return limit <= 0 || !node.running()
         ? Optional.empty()
         : node.has(
@@ -187,7 +187,7 @@ public final class Checkup {
     if (!node.isInCrashLoop()) {
       return Optional.empty();
     }
-    Vitals.Crashes crashes = node.vitals().crashes();
+    Measurements.Crashes crashes = node.measurements().crashes();
     String loop =
         "etcd on "
             + node.name()
@@ -206,7 +206,7 @@ public final class Checkup {
   }
 
   private static Optional<HealthProblem> brokenDisk(MeasuredNode node) {
-    Vitals.Disk disk = node.vitals().disk();
+    Measurements.Disk disk = node.measurements().disk();
     if (!disk.failure().isEmpty()) {
       return node.has(
           Cause.DISK_FAILS,
@@ -225,7 +225,7 @@ public final class Checkup {
   }
 
   private static Optional<HealthProblem> behind(MeasuredNode node) {
-    Vitals.Progress progress = node.vitals().progress();
+    Measurements.Progress progress = node.measurements().progress();
     if (node.isBehind() && progress.silentMillis() > progress.behindMillis()) {
       return Optional.of(standstill(node));
     }
@@ -250,12 +250,12 @@ public final class Checkup {
         "etcd on "
             + node.name()
             + " has served no client for "
-            + HumanText.millis(node.vitals().progress().silentMillis()),
+            + HumanText.millis(node.measurements().progress().silentMillis()),
         "wait if it is being defragmented; e2d restarts it if it makes no progress");
   }
 
   private static Optional<HealthProblem> memory(MeasuredNode node) {
-    long used = node.vitals().ram().usedPercent();
+    long used = node.measurements().ram().usedPercent();
     return used < MEMORY_PERCENT
         ? Optional.empty()
         : node.has(
@@ -265,7 +265,7 @@ public final class Checkup {
   }
 
   private static String sizes(MeasuredNode node) {
-    Vitals.Ram ram = node.vitals().ram();
+    Measurements.Ram ram = node.measurements().ram();
     List<String> known = new ArrayList<>();
     if (ram.limitBytes() > 0) {
       known.add("the limit is " + HumanText.size(ram.limitBytes()));

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Judges comparisons of the members' data. The right version is that of a quorum of the present
@@ -25,10 +25,10 @@ public final class DataVersions {
 
   private List<List<Member>> versions(MeasuredNode witness) {
     // A node without an etcd compares no more, so it would never learn that a difference is gone.
-    return witness.running() ? versions(witness.vitals().comparison()) : List.of();
+    return witness.running() ? versions(witness.measurements().comparison()) : List.of();
   }
 
-  private List<List<Member>> versions(Vitals.Comparison comparison) {
+  private List<List<Member>> versions(Measurements.Comparison comparison) {
     if (comparison.clusterId() != clusterId || comparison.versions().size() < 2) {
       return List.of();
     }
@@ -67,7 +67,7 @@ public final class DataVersions {
                   + " differs from that of "
                   + names(majority)
                   + " at revision "
-                  + witness.vitals().comparison().revision(),
+                  + witness.measurements().comparison().revision(),
               "check its disk and memory; if it does not rejoin automatically, run e2d"
                   + " leave --without-backup and then e2d resume on that node");
         }
@@ -91,7 +91,7 @@ public final class DataVersions {
 
   /** This holds until the node has compared again, also if its etcd ends meanwhile. */
   private boolean doubts(MeasuredNode node, long memberId) {
-    List<List<Member>> found = versions(node.vitals().comparison());
+    List<List<Member>> found = versions(node.measurements().comparison());
     return found.size() > 1
         && found.stream()
             .anyMatch(
@@ -107,7 +107,8 @@ public final class DataVersions {
     List<Member> agreeing = new ArrayList<>(majority(witness));
     for (MeasuredNode finder : finders) {
       List<List<Member>> found = versions(finder);
-      if (finder.vitals().comparison().revision() >= witness.vitals().comparison().revision()
+      if (finder.measurements().comparison().revision()
+              >= witness.measurements().comparison().revision()
           && found.stream().anyMatch(version -> includes(version, memberId))) {
         found.stream().filter(version -> !includes(version, memberId)).forEach(agreeing::removeAll);
         if (finder.id() == memberId) {

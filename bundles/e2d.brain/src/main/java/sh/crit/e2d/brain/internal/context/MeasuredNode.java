@@ -8,19 +8,23 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.brain.LocalNode;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
- * This node or a present one, with its vitals.
+ * This node or a present one, with its measurements.
  *
  * @param member the member that is listed at its address; empty for a spare
  * @param running whether its etcd runs
  */
 public record MeasuredNode(
-    LocalNode address, Optional<Member> member, boolean running, Stance stance, Vitals vitals) {
+    LocalNode address,
+    Optional<Member> member,
+    boolean running,
+    Stance stance,
+    Measurements measurements) {
   private static final long STALLED_AFTER_ELECTIONS = 3;
   private static final long BEHIND_MILLIS = 10_000;
   private static final int LOOP_CRASHES = 3;
@@ -34,7 +38,7 @@ public record MeasuredNode(
             at(members, context.self().peerUrl()),
             context.etcd().running(),
             context.state().stance(),
-            context.etcd().vitals()));
+            context.etcd().measurements()));
     for (NodeInfo peer : context.clusterPeers()) {
       nodes.add(
           new MeasuredNode(
@@ -43,7 +47,7 @@ public record MeasuredNode(
               at(members, peer.peerUrl()),
               peer.etcdRunning(),
               peer.stance().orElse(Stance.ACTIVE),
-              peer.vitals().orElse(Vitals.NONE)));
+              peer.vitals().orElse(Measurements.NONE)));
     }
     return nodes;
   }
@@ -70,33 +74,34 @@ public record MeasuredNode(
   }
 
   long heartbeatMillis() {
-    return vitals.timers().heartbeatMillis();
+    return measurements.timers().heartbeatMillis();
   }
 
   /** Whether its etcd runs and is not known to be silent. */
   public boolean answers() {
-    return running && vitals.progress().silentMillis() <= vitals.timers().electionMillis();
+    return running
+        && measurements.progress().silentMillis() <= measurements.timers().electionMillis();
   }
 
   /** Whether its etcd is busy with its start. One that waits for its peers does no work. */
   public boolean isLoading() {
-    Vitals.Progress progress = vitals.progress();
+    Measurements.Progress progress = measurements.progress();
     return !progress.served()
         && progress.idleMillis() >= 0
         && progress.silentMillis() > 2 * progress.idleMillis();
   }
 
   public boolean isStalled() {
-    return vitals.disk().stalledMillis()
-        >= STALLED_AFTER_ELECTIONS * vitals.timers().electionMillis();
+    return measurements.disk().stalledMillis()
+        >= STALLED_AFTER_ELECTIONS * measurements.timers().electionMillis();
   }
 
   /** A learner, and an etcd that still loads its database, are expected to be behind. */
   public boolean isBehind() {
     return running
         && isVoter()
-        && vitals.progress().served()
-        && Math.max(vitals.progress().behindMillis(), vitals.progress().silentMillis())
+        && measurements.progress().served()
+        && Math.max(measurements.progress().behindMillis(), measurements.progress().silentMillis())
             >= BEHIND_MILLIS;
   }
 
@@ -105,30 +110,30 @@ public record MeasuredNode(
     return running
         && isVoter()
         && !answers()
-        && vitals.progress().served()
-        && vitals.progress().answersPeers()
+        && measurements.progress().served()
+        && measurements.progress().answersPeers()
         && !isStalled();
   }
 
   public boolean isInCrashLoop() {
-    return vitals.crashes().count() >= LOOP_CRASHES;
+    return measurements.crashes().count() >= LOOP_CRASHES;
   }
 
   /** Whether a quorum can rely on it, even if it is slow. */
   public boolean votes() {
     // A node that measures has no figures of a process in its first moments.
-    boolean starting = !vitals.equals(Vitals.NONE) && !vitals.progress().served();
+    boolean starting = !measurements.equals(Measurements.NONE) && !measurements.progress().served();
     return isVoter()
         && answers()
         && !starting
         && !isStalled()
         && !isBehind()
         && !isInCrashLoop()
-        && vitals.disk().failure().isEmpty();
+        && measurements.disk().failure().isEmpty();
   }
 
-  boolean hasLink(Predicate<Vitals.Link> test) {
-    for (Vitals.Link link : vitals.links()) {
+  boolean hasLink(Predicate<Measurements.Link> test) {
+    for (Measurements.Link link : measurements.links()) {
       if (test.test(link)) {
         return true;
       }
@@ -136,8 +141,8 @@ public record MeasuredNode(
     return false;
   }
 
-  Optional<Vitals.Link> linkTo(MeasuredNode other) {
-    for (Vitals.Link link : vitals.links()) {
+  Optional<Measurements.Link> linkTo(MeasuredNode other) {
+    for (Measurements.Link link : measurements.links()) {
       if (MemberUrls.isSame(link.peerUrl(), other.address.peerUrl())) {
         return Optional.of(link);
       }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
  * Judges ports and clocks. A broken link or a difference of clocks has two ends, and is blamed on
@@ -31,7 +31,7 @@ public final class Reachability {
             .toList();
   }
 
-  Optional<HealthProblem> port(MeasuredNode node, Vitals.Port port) {
+  Optional<HealthProblem> port(MeasuredNode node, Measurements.Port port) {
     List<MeasuredNode> cutOff = broken ? cutOff(node, port) : List.of();
     if (cutOff.isEmpty() || node.member().isEmpty()) {
       return Optional.empty();
@@ -43,7 +43,7 @@ public final class Reachability {
     }
     String kind = port.name().toLowerCase(Locale.ROOT);
     return node.has(
-        port == Vitals.Port.PEER ? Cause.PEER_PORT_UNREACHABLE : Cause.PORT_UNREACHABLE,
+        port == Measurements.Port.PEER ? Cause.PEER_PORT_UNREACHABLE : Cause.PORT_UNREACHABLE,
         callers.isEmpty()
             ? node.name() + " cannot reach the " + kind + " ports of " + names(cutOff)
             : "the "
@@ -57,7 +57,7 @@ public final class Reachability {
         "check firewalls and routes; e2d doctor tries every port in both directions");
   }
 
-  private List<MeasuredNode> cutOff(MeasuredNode node, Vitals.Port port) {
+  private List<MeasuredNode> cutOff(MeasuredNode node, Measurements.Port port) {
     List<MeasuredNode> found = new ArrayList<>();
     for (MeasuredNode other : members) {
       if (isCut(node, other, port)) {
@@ -67,17 +67,17 @@ public final class Reachability {
     return found;
   }
 
-  public static boolean isCut(MeasuredNode one, MeasuredNode other, Vitals.Port port) {
+  public static boolean isCut(MeasuredNode one, MeasuredNode other, Measurements.Port port) {
     return fails(one, other, port) || fails(other, one, port);
   }
 
   /** The ports of an etcd that does not even answer its own node say nothing about the network. */
-  private static boolean fails(MeasuredNode from, MeasuredNode to, Vitals.Port port) {
-    return (port == Vitals.Port.GOSSIP || to.answers())
+  private static boolean fails(MeasuredNode from, MeasuredNode to, Measurements.Port port) {
+    return (port == Measurements.Port.GOSSIP || to.answers())
         && from.linkTo(to).filter(link -> link.unreachable().contains(port)).isPresent();
   }
 
-  private static String address(MeasuredNode node, Vitals.Port port) {
+  private static String address(MeasuredNode node, Measurements.Port port) {
     return switch (port) {
       case PEER -> node.address().peerUrl();
       case CLIENT -> node.address().clientUrl();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
  * Judges disks, CPUs and round trips. A member is slow if its figure matters beside etcd's
@@ -38,7 +38,7 @@ public final class Slowness {
     return switch (cause) {
       case DISK_FAILS, DISK_STALLED, SLOW_DISK ->
           sync(node) >= 0
-              && node.vitals().disk().failure().isEmpty()
+              && node.measurements().disk().failure().isEmpty()
               && (cause == Cause.DISK_FAILS
                   || isFarBelow(
                       diskDelay(node),
@@ -46,14 +46,14 @@ public final class Slowness {
                       diskDelay(node) * 2 >= node.heartbeatMillis()));
       case LACKS_PROCESSOR ->
           isFarBelow(
-              node.vitals().processor().slowdown(),
-              unhealthy.vitals().processor().slowdown(),
+              node.measurements().processor().slowdown(),
+              unhealthy.measurements().processor().slowdown(),
               waitsForCpu(node));
       case SLOW_LINKS ->
           isFarBelow(
               roundTrip(node), roundTrip(unhealthy), roundTrip(node) >= node.heartbeatMillis());
-      case PEER_PORT_UNREACHABLE -> !node.vitals().links().isEmpty();
-      case HUNG, BEHIND -> node.vitals().progress().served();
+      case PEER_PORT_UNREACHABLE -> !node.measurements().links().isEmpty();
+      case HUNG, BEHIND -> node.measurements().progress().served();
       default -> false;
     };
   }
@@ -90,7 +90,7 @@ public final class Slowness {
   }
 
   Optional<HealthProblem> cpu(MeasuredNode node) {
-    Vitals.Cpu cpu = node.vitals().processor();
+    Measurements.Cpu cpu = node.measurements().processor();
     boolean lacks =
         node.running()
             && waitsForCpu(node)
@@ -164,12 +164,12 @@ public final class Slowness {
   }
 
   private static long sync(MeasuredNode node) {
-    return node.vitals().disk().syncMillis();
+    return node.measurements().disk().syncMillis();
   }
 
   /** A write that is still waiting is not in the median yet. */
   private static long diskDelay(MeasuredNode node) {
-    return Math.max(sync(node), node.vitals().disk().stalledMillis());
+    return Math.max(sync(node), node.measurements().disk().stalledMillis());
   }
 
   private static boolean missesHeartbeats(MeasuredNode node) {
@@ -177,27 +177,27 @@ public final class Slowness {
   }
 
   private static boolean waitsForCpu(MeasuredNode node) {
-    return node.vitals().processor().waitPercent() >= WAIT_PERCENT;
+    return node.measurements().processor().waitPercent() >= WAIT_PERCENT;
   }
 
   /** Whether it lacks CPU time even without a comparison. */
   private static boolean isStarved(MeasuredNode node) {
-    Vitals.Cpu cpu = node.vitals().processor();
+    Measurements.Cpu cpu = node.measurements().processor();
     return waitsForCpu(node) && (cpu.throttled() || cpu.slowdown() >= FACTOR_AMONG_SLOW);
   }
 
   /** How long it would wait as the leader for the nearest voters that make a quorum. */
   private long roundTrip(MeasuredNode node) {
-    if (quorum < 2 || node.vitals().links().isEmpty()) {
-      return Vitals.UNKNOWN;
+    if (quorum < 2 || node.measurements().links().isEmpty()) {
+      return Measurements.UNKNOWN;
     }
     return voters.stream()
         .flatMap(v -> node.linkTo(v).stream())
-        .mapToLong(Vitals.Link::roundTripMillis)
+        .mapToLong(Measurements.Link::roundTripMillis)
         .filter(millis -> millis >= 0)
         .sorted()
         .skip(quorum - 2)
         .findFirst()
-        .orElse(Vitals.UNKNOWN);
+        .orElse(Measurements.UNKNOWN);
   }
 }

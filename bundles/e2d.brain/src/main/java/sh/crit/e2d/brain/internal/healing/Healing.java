@@ -20,9 +20,9 @@ import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * The actions on members that are alive but unhealthy (situations 23 to 26, and 30). An action that
@@ -142,7 +142,7 @@ public final class Healing {
       return "a quorum of healthy voters besides " + node.name();
     }
     // etcd adds no member while a voter is disconnected, so such a voter cannot wait for a join.
-    boolean connected = node.answers() && !Reachability.isCut(leader, node, Vitals.Port.PEER);
+    boolean connected = node.answers() && !Reachability.isCut(leader, node, Measurements.Port.PEER);
     // In a full cluster, a learner is promoted only after a voter has gone.
     boolean joining =
         cluster.voters() < context.size()

@@ -52,7 +52,7 @@ final class HungEtcd {
     long pid = context.etcd().process().pid();
     return checkup
         .hung(checkup.self())
-        .filter(hung -> checkup.self().vitals().progress().pid() == pid)
+        .filter(hung -> checkup.self().measurements().progress().pid() == pid)
         .map(hung ->
             new Healing.Treatment(
                 Situation.HUNG_ETCD,
@@ -85,7 +85,7 @@ final class HungEtcd {
                 * hung.stream()
                     .filter(n -> checkup.isHung(n) && TURNS.compare(n, self) < 0)
                     .count();
-    return self.vitals().progress().idleMillis() < timeout
+    return self.measurements().progress().idleMillis() < timeout
         ? "etcd to have hung for " + HumanText.millis(timeout)
         : "";
   }
@@ -131,7 +131,7 @@ final class HungEtcd {
             .filter(p -> p.data().isAbsent() || p.data().state() == DataDescriptor.State.CORRUPT)
             .map(NodeInfo::name)
             .toList();
-    return checkup.self().vitals().progress().idleMillis()
+    return checkup.self().measurements().progress().idleMillis()
             > context.spec().healthTimeout().toMillis()
         && checkup.nodes().stream()
             .anyMatch(n ->

@@ -13,8 +13,8 @@ import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Gives up the leadership of the local etcd while its database stands still or is far behind
@@ -39,8 +39,8 @@ final class StuckLeader {
   static Optional<Healing.Treatment> treat(RuleContext context) {
     Checkup checkup = context.checkup();
     MeasuredNode self = checkup.self();
-    Vitals.Progress progress = self.vitals().progress();
-    long election = self.vitals().timers().electionMillis();
+    Measurements.Progress progress = self.measurements().progress();
+    long election = self.measurements().timers().electionMillis();
     // Raft itself replaces a leader that takes no part in it.
     boolean stuck =
         progress.pid() == context.etcd().process().pid()

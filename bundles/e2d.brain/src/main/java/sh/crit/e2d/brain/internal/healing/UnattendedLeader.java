@@ -14,8 +14,8 @@ import sh.crit.e2d.brain.internal.context.MeasuredNode;
 import sh.crit.e2d.brain.internal.context.RuleContext;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 
 /**
  * Takes the leadership from a member whose etcd serves while its e2d is down (situation 30). Only
@@ -89,12 +89,12 @@ final class UnattendedLeader {
             .anyMatch(UnattendedLeader::reachesGossip);
   }
 
-  private static Stream<Vitals.Link> links(MeasuredNode from, Member to) {
-    return from.vitals().links().stream().filter(link -> to.isAt(link.peerUrl()));
+  private static Stream<Measurements.Link> links(MeasuredNode from, Member to) {
+    return from.measurements().links().stream().filter(link -> to.isAt(link.peerUrl()));
   }
 
-  private static boolean reachesGossip(Vitals.Link link) {
-    return !link.unreachable().contains(Vitals.Port.GOSSIP);
+  private static boolean reachesGossip(Measurements.Link link) {
+    return !link.unreachable().contains(Measurements.Port.GOSSIP);
   }
 
   private static String obstacle(RuleContext context) {

@@ -41,7 +41,7 @@ public final class UselessMember {
         || node.isBehind()
         || (node.isInCrashLoop() && !node.running())
         || checkup.isHung(node)
-        || (!node.answers() && !node.vitals().disk().failure().isEmpty());
+        || (!node.answers() && !node.measurements().disk().failure().isEmpty());
   }
 
   /** A restart does not end the count, unless the member serves after it. */
@@ -52,7 +52,8 @@ public final class UselessMember {
     Checkup checkup = context.checkup();
     Map<Long, Long> since = new TreeMap<>();
     for (MeasuredNode node : checkup.nodes()) {
-      boolean serves = node.answers() && node.vitals().progress().served() && !node.isInCrashLoop();
+      boolean serves =
+          node.answers() && node.measurements().progress().served() && !node.isInCrashLoop();
       if (node.isVoter()
           && !node.is(checkup.self())
           && (isUseless(checkup, node) || (before.containsKey(node.id()) && !serves))) {

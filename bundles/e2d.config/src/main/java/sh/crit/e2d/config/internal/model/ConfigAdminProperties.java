@@ -17,7 +17,7 @@ import sh.crit.e2d.config.ValueTypes.BackupInterval;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.transport.tls.TlsClient;
 

@@ -21,7 +21,7 @@ import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * Reads the additional flags of etcd. Only etcd knows which flags exist, so it is asked before it

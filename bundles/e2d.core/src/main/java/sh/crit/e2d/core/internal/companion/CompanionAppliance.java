@@ -22,8 +22,8 @@ import sh.crit.e2d.core.internal.service.Stragglers;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
@@ -321,8 +321,8 @@ public final class CompanionAppliance implements NodeService {
   }
 
   @Override
-  public Vitals vitals() {
-    return Vitals.NONE;
+  public Measurements measurements() {
+    return Measurements.NONE;
   }
 
   @Override

@@ -55,7 +55,7 @@ final class Announcement {
         state.inPlaceRestore(),
         state.removedBy(),
         backup(config, seen, decision),
-        Optional.of(seen.etcd().vitals()),
+        Optional.of(seen.etcd().measurements()),
         Optional.of(machine(config, seen, decision, nowNanos)),
         Optional.of(owner));
   }

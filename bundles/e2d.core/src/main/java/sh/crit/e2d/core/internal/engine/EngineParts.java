@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.vitals.VitalsSource;
+import sh.crit.e2d.internal.vitals.MeasurementSource;
 
 /**
  * Everything that the engine works with.
@@ -32,7 +32,7 @@ import sh.crit.e2d.internal.vitals.VitalsSource;
  * @param restorer restores backups
  * @param preChangeBackup makes backups before risky changes
  * @param questions asks the other nodes
- * @param vitals measures this node
+ * @param measurements measures this node
  * @param owner tells whose the backup store is
  */
 public record EngineParts(
@@ -47,7 +47,7 @@ public record EngineParts(
     Restorer restorer,
     PreChangeBackup preChangeBackup,
     Questions questions,
-    VitalsSource vitals,
+    MeasurementSource measurements,
     OwnerParts owner) {
   private static final Duration REACHABLE = Duration.ofSeconds(6);
 

@@ -129,7 +129,7 @@ final class CoreAssembly implements AutoCloseable {
         restorer,
         new StoreBackup(() -> !config.backupUrl().isEmpty(), services.snapshots()),
         services.questions(),
-        services.vitals(),
+        services.measurements(),
         OwnerParts.ofThisMachine(
             services.ownership(), new FileOwnerMemory(files), config.peerUrl()));
   }

@@ -20,7 +20,7 @@ import org.osgi.util.tracker.ServiceTracker;
 import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.core.internal.engine.EngineConfig.CoreConfig;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
@@ -40,7 +40,7 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
-import sh.crit.e2d.internal.vitals.VitalsSource;
+import sh.crit.e2d.internal.vitals.MeasurementSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
@@ -55,7 +55,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 @Designate(ocd = CoreConfig.class)
 public final class CoreComponent {
   private final AtomicReference<Backups> backups = new AtomicReference<>();
-  private final AtomicReference<VitalsSource> vitals = new AtomicReference<>();
+  private final AtomicReference<MeasurementSource> measurements = new AtomicReference<>();
   private final BundleContext context;
   private final CoreAssembly core;
   private final ServiceTracker<NodeAddress, NodeAddress> address;
@@ -124,7 +124,10 @@ public final class CoreComponent {
             () -> Optional.ofNullable(orchestrator),
             () -> Optional.ofNullable(address.getService()),
             () -> warnings,
-            () -> Optional.ofNullable(vitals.get()).map(VitalsSource::vitals).orElse(Vitals.NONE));
+            () ->
+                Optional.ofNullable(measurements.get())
+                    .map(MeasurementSource::measurements)
+                    .orElse(Measurements.NONE));
     core =
         new CoreAssembly(
             services,
@@ -154,15 +157,15 @@ public final class CoreComponent {
       cardinality = ReferenceCardinality.OPTIONAL,
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY,
-      unbind = "removeVitals")
-  void addVitals(VitalsSource service) {
-    vitals.set(service);
+      unbind = "removeMeasurements")
+  void addMeasurements(MeasurementSource service) {
+    measurements.set(service);
     service.onSilence(core.engine()::wake);
   }
 
-  void removeVitals(VitalsSource service) {
+  void removeMeasurements(MeasurementSource service) {
     service.onSilence(() -> {});
-    vitals.compareAndSet(service, null);
+    measurements.compareAndSet(service, null);
   }
 
   @Reference(

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
-import sh.crit.e2d.internal.vitals.VitalsSource;
+import sh.crit.e2d.internal.vitals.MeasurementSource;
 
 /**
  * The services of other bundles that core uses. Those behind a supplier may come and go while it
@@ -48,7 +48,7 @@ record CoreServices(
     Supplier<Optional<Orchestrator>> orchestrator,
     Supplier<Optional<NodeAddress>> address,
     Supplier<List<WarningSource>> warnings,
-    VitalsSource vitals) {
+    MeasurementSource measurements) {
 
   /** The other nodes, with those that are silent now at the end. */
   List<NodeInfo> reachable() {

@@ -30,7 +30,7 @@ import sh.crit.e2d.core.internal.operation.restart.ConfigReconciler;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.HealthProblem;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.DiscoveryView;
@@ -223,12 +223,12 @@ public final class ApplianceService implements ClusterManager {
             .snapshot()
             .filter(s -> s.seen().self().name().equals(healthProblem.member()))
             .isPresent()
-        && vitals().comparison().versions().size() < 2;
+        && measurements().comparison().versions().size() < 2;
   }
 
   @Override
-  public Vitals vitals() {
-    return parts.vitals().vitals();
+  public Measurements measurements() {
+    return parts.measurements().measurements();
   }
 
   private List<MemberView> listed(EngineState snapshot) {

@@ -23,7 +23,7 @@ import sh.crit.e2d.core.internal.OperationBench;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HealthProblem.Cause;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 
@@ -149,16 +149,16 @@ class UnhealthyMembersTest {
 
   @Test
   void onPlainGossipAPeerAloneCannotCallThisMembersDataWrong() {
-    bench.seenVitals =
-        new Vitals(
-            Vitals.Timers.DEFAULT,
-            Vitals.Disk.NONE,
-            Vitals.Cpu.NONE,
-            Vitals.Ram.NONE,
-            Vitals.Progress.NONE,
-            Vitals.Crashes.NONE,
+    bench.seenMeasurements =
+        new Measurements(
+            Measurements.Timers.DEFAULT,
+            Measurements.Disk.NONE,
+            Measurements.Cpu.NONE,
+            Measurements.Ram.NONE,
+            Measurements.Progress.NONE,
+            Measurements.Crashes.NONE,
             List.of(),
-            new Vitals.Comparison(0xc1, 40, List.of(List.of(1L), List.of(2L, 3L))));
+            new Measurements.Comparison(0xc1, 40, List.of(List.of(1L), List.of(2L, 3L))));
     bench.reachable("n2", 2, Duration.ZERO, true, DataDescriptor.unknown(""));
     assertEquals(
         Optional.of(Cause.DATA_DIFFERS),

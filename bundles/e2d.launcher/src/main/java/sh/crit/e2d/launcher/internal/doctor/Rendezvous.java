@@ -16,8 +16,8 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.config.Configuration;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * Checks the network together with the runs of {@code e2d doctor} on the other machines.

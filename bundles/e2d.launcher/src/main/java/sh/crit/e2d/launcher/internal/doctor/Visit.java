@@ -15,8 +15,8 @@ import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.doctor.ClockOffset;
 import sh.crit.e2d.doctor.LinkChecks;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * Waits until {@code e2d doctor} runs on another machine, checks the way there, and tells it the

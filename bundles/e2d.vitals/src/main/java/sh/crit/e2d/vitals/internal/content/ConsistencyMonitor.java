@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
@@ -55,7 +55,8 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
       new Loop("the comparison of the members' data", Loop.LASTING, LOG::error);
   private final AtomicReference<CompletableFuture<Set<Long>>> requested = new AtomicReference<>();
   private final ComparisonListeners listeners = new ComparisonListeners();
-  private final AtomicReference<Set<Vitals.Comparison>> reports = new AtomicReference<>(Set.of());
+  private final AtomicReference<Set<Measurements.Comparison>> reports =
+      new AtomicReference<>(Set.of());
   private final Dispute dispute = new Dispute();
   private volatile Confirmed confirmed = new Confirmed(Finding.NONE, 0, 0);
   private volatile Optional<Thread> thread = Optional.empty();
@@ -106,7 +107,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     thread = Optional.of(loop.start("e2d-content", INTERVAL, INTERVAL, this::turn));
   }
 
-  public Vitals.Comparison comparison() {
+  public Measurements.Comparison comparison() {
     return current().comparison();
   }
 
@@ -178,17 +179,17 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
         .toList();
   }
 
-  private Set<Vitals.Comparison> reportedDifferences() {
+  private Set<Measurements.Comparison> reportedDifferences() {
     return peers().stream()
         .flatMap(node -> node.vitals().stream())
-        .map(Vitals::comparison)
+        .map(Measurements::comparison)
         .filter(report -> report.versions().size() > 1)
         .collect(Collectors.toSet());
   }
 
   /** A new report of a difference starts a scan, unless the own member is on its larger side. */
   private void readReports() {
-    Set<Vitals.Comparison> all = reportedDifferences();
+    Set<Measurements.Comparison> all = reportedDifferences();
     if (reports.getAndSet(all).containsAll(all)) {
       return;
     }
@@ -199,7 +200,7 @@ public final class ConsistencyMonitor implements DataComparison, WarningSource, 
     }
   }
 
-  private boolean clearsOwnMember(Vitals.Comparison report) {
+  private boolean clearsOwnMember(Measurements.Comparison report) {
     Finding last = confirmed.finding();
     return report.versions().stream()
         .anyMatch(version -> version.contains(last.memberId()) && version.size() >= last.quorum());

@@ -2,8 +2,8 @@ package sh.crit.e2d.vitals.internal.content;
 
 import java.util.List;
 import java.util.stream.Collectors;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
@@ -58,8 +58,8 @@ record Finding(
     return contradictions().stream().anyMatch(found -> found.memberId() == memberId);
   }
 
-  Vitals.Comparison comparison() {
-    return new Vitals.Comparison(
+  Measurements.Comparison comparison() {
+    return new Measurements.Comparison(
         clusterId,
         revision,
         versions.stream().map(version -> version.stream().map(Member::id).toList()).toList());

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
@@ -97,7 +97,7 @@ record Witnesses(
   }
 
   /** Whether another node's report sets a majority of these voters against the own member. */
-  boolean isOutvotedIn(Vitals.Comparison report) {
+  boolean isOutvotedIn(Measurements.Comparison report) {
     List<List<Member>> versions =
         report.versions().stream()
             .map(ids -> voters.stream().filter(voter -> ids.contains(voter.id())).toList())

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.doctor.ClockOffset;
 import sh.crit.e2d.doctor.PortProbe;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
 
 /** What the last probes of one node have shown, in figures that rarely change. Thread-safe. */
 final class LinkHistory {
@@ -32,7 +32,7 @@ final class LinkHistory {
   private final Set<Port> underWay = ConcurrentHashMap.newKeySet();
   private final Deque<Long> roundTrips = new ArrayDeque<>();
   private OtherNode node;
-  private long roundTrip = Vitals.UNKNOWN;
+  private long roundTrip = Measurements.UNKNOWN;
   private long clockAhead;
 
   private record Streak(int length, PortProbe last) {}
@@ -84,7 +84,7 @@ final class LinkHistory {
     long shortest = Collections.min(roundTrips);
     boolean reliable = shortest < ROUND_TRIP_STEP || roundTrips.size() == ROUND_TRIPS;
     boolean moved = Math.abs(shortest - roundTrip) > Math.max(ROUND_TRIP_STEP, roundTrip / 5);
-    if (reliable && (moved || roundTrip == Vitals.UNKNOWN)) {
+    if (reliable && (moved || roundTrip == Measurements.UNKNOWN)) {
       roundTrip = shortest;
     }
   }
@@ -98,10 +98,10 @@ final class LinkHistory {
   }
 
   /** Empty for a node that was never heard. */
-  synchronized Optional<Vitals.Link> link() {
+  synchronized Optional<Measurements.Link> link() {
     return node.info()
         .map(info ->
-            new Vitals.Link(
+            new Measurements.Link(
                 info.peerUrl(), unreachable(), roundTrip, node.present() ? clockAhead : 0));
   }
 

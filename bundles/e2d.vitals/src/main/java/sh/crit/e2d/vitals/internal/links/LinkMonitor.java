@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.doctor.PortProbe;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.runtime.Loop;
@@ -81,9 +81,9 @@ public final class LinkMonitor implements AutoCloseable {
   }
 
   /** The ways to the nodes that were heard, in the order of their peer URLs. Returns at once. */
-  public List<Vitals.Link> links() {
+  public List<Measurements.Link> links() {
     forgetOutdated();
-    List<Vitals.Link> links = new ArrayList<>();
+    List<Measurements.Link> links = new ArrayList<>();
     histories.values().forEach(history -> history.link().ifPresent(links::add));
     return links;
   }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.transport.MemberUrl;
 
@@ -114,7 +114,8 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
 
   /** Whether the process of its etcd may run without listening, because it starts or stops. */
   boolean mayRefuse() {
-    Vitals.Progress progress = info.map(OtherNode::progress).orElse(Vitals.Progress.NONE);
+    Measurements.Progress progress =
+        info.map(OtherNode::progress).orElse(Measurements.Progress.NONE);
     boolean starts = progress.pid() != 0 && !progress.served() && !progress.answersPeers();
     return present && (starts || info.orElseThrow().status() == NodeStatus.STOPPING);
   }
@@ -134,7 +135,7 @@ record OtherNode(String name, Map<Port, HostPort> ports, Optional<NodeInfo> info
         || progress(then).pid() != progress(now).pid();
   }
 
-  private static Vitals.Progress progress(NodeInfo info) {
-    return info.vitals().map(Vitals::progress).orElse(Vitals.Progress.NONE);
+  private static Measurements.Progress progress(NodeInfo info) {
+    return info.vitals().map(Measurements::progress).orElse(Measurements.Progress.NONE);
   }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.machine.CpuUse;
-import sh.crit.e2d.internal.cluster.Vitals.Cpu;
+import sh.crit.e2d.internal.cluster.Measurements.Cpu;
 
 /** How long one process in one set of cgroups waits for a CPU. One thread. */
 final class CpuMeter {

@@ -4,8 +4,8 @@ import java.util.Optional;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.Vitals.Crashes;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Measurements.Crashes;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
 
 /**
  * Counts and explains the exits of etcd that nobody asked for. One thread at a time.

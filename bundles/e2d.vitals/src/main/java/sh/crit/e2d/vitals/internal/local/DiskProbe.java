@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.machine.SyncTime;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Disk;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Disk;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
@@ -37,7 +37,7 @@ final class DiskProbe {
   private String lastFailure = "";
   private volatile String failure = "";
   private volatile long writingSince = NOT_WRITING;
-  private volatile long databaseBytes = Vitals.UNKNOWN;
+  private volatile long databaseBytes = Measurements.UNKNOWN;
 
   DiskProbe(NodeFiles files, Timers timers, LongSupplier clock) {
     this.files = files;
@@ -55,7 +55,7 @@ final class DiskProbe {
     writingSince = clock.getAsLong();
     try {
       long size = files.database().toFile().length();
-      databaseBytes = size > 0 ? size : Vitals.UNKNOWN;
+      databaseBytes = size > 0 ? size : Measurements.UNKNOWN;
       Path wal = files.member().resolve("wal");
       Duration own = sync(files.home());
       syncs.add(serving && isOnAnotherDisk(wal) ? sync(wal) : own);

@@ -10,7 +10,7 @@ import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
  * For how long a silent etcd has done no work on its database. In doubt it works, because an idle
@@ -101,7 +101,7 @@ final class IdleDetector {
     if (dataStamp != dataBefore || hidden || busyMillis >= LONG_WORK_MILLIS) {
       idleMillis = 0;
     }
-    return hidden ? Vitals.UNKNOWN : idleMillis;
+    return hidden ? Measurements.UNKNOWN : idleMillis;
   }
 
   /** The time in which it ran or waited for a CPU, without the share of the traffic. */

@@ -5,10 +5,10 @@ import java.util.OptionalLong;
 import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.machine.CpuUse;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.Vitals.Cpu;
-import sh.crit.e2d.internal.cluster.Vitals.Crashes;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
-import sh.crit.e2d.internal.cluster.Vitals.Ram;
+import sh.crit.e2d.internal.cluster.Measurements.Cpu;
+import sh.crit.e2d.internal.cluster.Measurements.Crashes;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
+import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
 /**
  * What the kernel counts about etcd, from one process to the next and in between. Any thread;

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
@@ -134,7 +134,7 @@ final class ProgressMeter {
   }
 
   private Progress unknown() {
-    return figures(Vitals.UNKNOWN, Vitals.UNKNOWN, false, RevisionLag.Behind.UNKNOWN);
+    return figures(Measurements.UNKNOWN, Measurements.UNKNOWN, false, RevisionLag.Behind.UNKNOWN);
   }
 
   private Progress figures(

@@ -2,8 +2,8 @@ package sh.crit.e2d.vitals.internal.local;
 
 import java.util.Optional;
 import sh.crit.e2d.common.machine.ControlGroups.MemoryLimit;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Ram;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Ram;
 
 /** Rounds the figures of memory, and the finer the less is left. One thread. */
 final class RamMeter {
@@ -16,9 +16,9 @@ final class RamMeter {
     long percent =
         limit
             .map(of -> Math.min(100, 100 * of.usedBytes() / of.limitBytes()))
-            .orElse((long) Vitals.UNKNOWN);
+            .orElse((long) Measurements.UNKNOWN);
     return new Ram(
-        limit.map(MemoryLimit::limitBytes).orElse((long) Vitals.UNKNOWN),
+        limit.map(MemoryLimit::limitBytes).orElse((long) Measurements.UNKNOWN),
         used.follow(percent, percent < TIGHT_PERCENT ? 5 : 1),
         database.follow(databaseBytes, Math.max(1 << 20, databaseBytes / 20)));
   }

@@ -3,8 +3,8 @@ package sh.crit.e2d.vitals.internal.local;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /** The last five times that a sync took. Any thread. */
 final class RecentSyncs {
@@ -32,7 +32,7 @@ final class RecentSyncs {
   /** The time that at least three of them took, which is the median once there are five. */
   synchronized long median() {
     long[] sorted = millis.stream().mapToLong(Long::longValue).sorted().toArray();
-    return sorted.length < MIN ? Vitals.UNKNOWN : sorted[sorted.length - MIN];
+    return sorted.length < MIN ? Measurements.UNKNOWN : sorted[sorted.length - MIN];
   }
 
   /** Whether the next sync should be measured soon. */

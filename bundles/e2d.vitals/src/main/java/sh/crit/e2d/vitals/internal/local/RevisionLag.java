@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
 /**
@@ -22,7 +22,7 @@ final class RevisionLag {
   /** The figures for {@link Progress}. */
   record Behind(long millis, long revisions) {
     static final Behind NOT = new Behind(0, 0);
-    static final Behind UNKNOWN = new Behind(Vitals.UNKNOWN, Vitals.UNKNOWN);
+    static final Behind UNKNOWN = new Behind(Measurements.UNKNOWN, Measurements.UNKNOWN);
   }
 
   private final Deque<Mark> marks = new ArrayDeque<>();

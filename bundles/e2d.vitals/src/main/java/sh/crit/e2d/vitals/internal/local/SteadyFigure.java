@@ -1,12 +1,12 @@
 package sh.crit.e2d.vitals.internal.local;
 
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 /** A figure that follows a large change at once, and a small one only if it lasts. One thread. */
 final class SteadyFigure {
   private static final int LASTING_READINGS = 30;
 
-  private long shown = Vitals.UNKNOWN;
+  private long shown = Measurements.UNKNOWN;
   private int side;
   private int readings;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
  * The syncs of etcd's own log, which may be slow although those of this process are not. Each
@@ -96,6 +96,6 @@ final class WalSyncs {
   }
 
   long medianMillis() {
-    return isCurrent() ? syncs.median() : Vitals.UNKNOWN;
+    return isCurrent() ? syncs.median() : Measurements.UNKNOWN;
   }
 }

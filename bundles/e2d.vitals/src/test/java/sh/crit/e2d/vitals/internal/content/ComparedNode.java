@@ -26,10 +26,10 @@ import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -133,9 +133,9 @@ final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
   }
 
   NodeInfo info() {
-    Vitals none = Vitals.NONE;
-    Vitals vitals =
-        new Vitals(
+    Measurements none = Measurements.NONE;
+    Measurements measurements =
+        new Measurements(
             none.timers(),
             none.disk(),
             none.processor(),
@@ -163,7 +163,7 @@ final class ComparedNode implements GossipStub, QuestionsStub, AutoCloseable {
         Optional.empty(),
         0,
         Optional.empty(),
-        Optional.of(vitals),
+        Optional.of(measurements),
         Optional.empty(),
         Optional.empty());
   }

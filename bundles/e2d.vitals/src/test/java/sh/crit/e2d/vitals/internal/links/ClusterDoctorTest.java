@@ -11,9 +11,9 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.api.service.DoctorView.Finding;
 import sh.crit.e2d.api.service.DoctorView.Result;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 class ClusterDoctorTest {

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.condition.OS;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.doctor.ClockOffset;
 import sh.crit.e2d.doctor.PortProbe;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Port;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Port;
 
 /** Probes real ports, behind which no program accepts connections. */
 class LinkMonitorTest {
@@ -137,12 +137,13 @@ class LinkMonitorTest {
       history.add(Port.PEER, new PortProbe(open, PortProbe.Outcome.OPEN, millis));
     }
     assertEquals(
-        new Vitals.Link("https://" + open, List.of(), 1, 2_000), history.link().orElseThrow());
+        new Measurements.Link("https://" + open, List.of(), 1, 2_000),
+        history.link().orElseThrow());
     history.compare(new ClockOffset(-900, 900));
     for (int i = 0; i < 9; i++) {
       history.add(Port.PEER, new PortProbe(open, PortProbe.Outcome.OPEN, 200));
     }
     assertEquals(
-        new Vitals.Link("https://" + open, List.of(), 200, 0), history.link().orElseThrow());
+        new Measurements.Link("https://" + open, List.of(), 200, 0), history.link().orElseThrow());
   }
 }

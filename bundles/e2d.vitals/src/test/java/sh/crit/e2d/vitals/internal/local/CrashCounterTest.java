@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
-import sh.crit.e2d.internal.cluster.Vitals.Crashes;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Measurements.Crashes;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
 
 class CrashCounterTest {
   private static final Progress SERVING = new Progress(1, 0, 0, true, true, 0, 0, 0);

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.internal.cluster.Vitals.Disk;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements.Disk;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
 
@@ -72,7 +72,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     watch("read line");
     awaitIdle();
     reaction = Reaction.UNKNOWN;
-    assertEquals(Vitals.UNKNOWN, measure().silentMillis());
+    assertEquals(Measurements.UNKNOWN, measure().silentMillis());
     reaction = Reaction.SILENCE;
     assertEquals(3000, measure().silentMillis());
     reaction = Reaction.ANSWER;
@@ -125,7 +125,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     watch("ulimit -n 100; echo; read line");
     assertEquals('\n', process.getInputStream().read());
     for (int i = 0; i < 9; i++) {
-      assertEquals(Vitals.UNKNOWN, measure().silentMillis());
+      assertEquals(Measurements.UNKNOWN, measure().silentMillis());
     }
     await()
         .pollInSameThread()
@@ -141,7 +141,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     watch("ulimit -n 100; echo; read line");
     assertEquals('\n', process.getInputStream().read());
     assertEquals(100, measure().reachedFileLimit());
-    assertEquals(Vitals.UNKNOWN, meter.progress().silentMillis());
+    assertEquals(Measurements.UNKNOWN, meter.progress().silentMillis());
     lasting = Reaction.STUCK;
     awaitIdle();
   }
@@ -162,7 +162,7 @@ class ProgressMeterTest implements ProgressMeter.Asker {
     watch("read line");
     awaitIdle();
     now += 20_000;
-    assertEquals(Vitals.UNKNOWN, meter.progress().idleMillis());
+    assertEquals(Measurements.UNKNOWN, meter.progress().idleMillis());
   }
 
   @Test

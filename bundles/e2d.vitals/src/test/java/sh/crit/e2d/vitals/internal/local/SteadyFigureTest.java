@@ -3,7 +3,7 @@ package sh.crit.e2d.vitals.internal.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 class SteadyFigureTest {
   @Test
@@ -18,6 +18,6 @@ class SteadyFigureTest {
       figure.follow(54, 5);
     }
     assertEquals(54, figure.follow(54, 5));
-    assertEquals(Vitals.UNKNOWN, figure.follow(Vitals.UNKNOWN, 100));
+    assertEquals(Measurements.UNKNOWN, figure.follow(Measurements.UNKNOWN, 100));
   }
 }

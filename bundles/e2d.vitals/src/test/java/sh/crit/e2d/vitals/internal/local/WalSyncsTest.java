@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 class WalSyncsTest {
   private long now;
@@ -28,11 +28,11 @@ class WalSyncsTest {
 
   @Test
   void showsOnlySlownessThatLasts() {
-    assertEquals(Vitals.UNKNOWN, after(2, 900));
+    assertEquals(Measurements.UNKNOWN, after(2, 900));
     assertEquals(2, after(2, 2, 2, 2, 900));
     assertEquals(200, after(200, 200));
     now += 10_000;
-    assertEquals(Vitals.UNKNOWN, wal.medianMillis());
+    assertEquals(Measurements.UNKNOWN, wal.medianMillis());
   }
 
   @Test

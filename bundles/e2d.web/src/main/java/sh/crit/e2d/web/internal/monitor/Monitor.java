@@ -28,8 +28,8 @@ import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -307,12 +307,12 @@ public final class Monitor implements AutoCloseable {
       plan = appliance.plan();
       planNanos = nanos.getAsLong();
     }
-    Map<String, Vitals> vitals = new TreeMap<>();
+    Map<String, Measurements> measurements = new TreeMap<>();
     others.stream()
         .filter(Peer::heard)
         .map(Peer::info)
-        .forEach(info -> info.vitals().ifPresent(its -> vitals.put(info.clientUrl(), its)));
-    vitals.put(cluster.status().clientUrl(), appliance.vitals());
+        .forEach(info -> info.vitals().ifPresent(its -> measurements.put(info.clientUrl(), its)));
+    measurements.put(cluster.status().clientUrl(), appliance.measurements());
     BackupOutlook outlook =
         sources
             .snapshots()
@@ -323,7 +323,7 @@ public final class Monitor implements AutoCloseable {
                 others.stream().map(Peer::info),
                 sources.gossip().flatMap(Gossip::published).stream())
             .toList();
-    return Overview.Details.of(cluster, plan, summary, outlook, vitals, reachable);
+    return Overview.Details.of(cluster, plan, summary, outlook, measurements, reachable);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {

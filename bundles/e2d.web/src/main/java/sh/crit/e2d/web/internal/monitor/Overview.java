@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
@@ -88,7 +88,7 @@ record Overview(
       StandbyView standby,
       List<HealthProblem> ailments,
       List<String> sick,
-      Map<String, Vitals> vitals,
+      Map<String, Measurements> vitals,
       Map<String, String> zones,
       CompanionView companion) {
 
@@ -97,7 +97,7 @@ record Overview(
         PlanView plan,
         Optional<BackupMonitor.Summary> backups,
         BackupOutlook outlook,
-        Map<String, Vitals> vitals,
+        Map<String, Measurements> measurements,
         List<NodeInfo> reachable) {
       NodeStatusView status = cluster.status();
       List<String> versions =
@@ -119,7 +119,7 @@ record Overview(
           status.standby().orElse(null),
           status.ailments(),
           cluster.where(cluster::isUnhealthy).stream().map(NodeCard::name).toList(),
-          vitals,
+          measurements,
           zones(status, reachable),
           status.companion().orElse(null));
     }

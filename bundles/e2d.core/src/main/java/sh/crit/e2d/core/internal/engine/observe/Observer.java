@@ -187,7 +187,7 @@ public final class Observer {
         new Observation(
             self,
             new Observation.LocalEtcd(
-                process, data.fact(), parts.vitals().vitals(), data.leaderId()),
+                process, data.fact(), parts.measurements().measurements(), data.leaderId()),
             state,
             new Observation.Peers(
                 discovered.fact(),

@@ -18,8 +18,8 @@ import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.core.internal.HandScheduler;
 import sh.crit.e2d.core.internal.Observations;
 import sh.crit.e2d.core.internal.OperationBench;
+import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.cluster.Vitals;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.operation.Operation.Kind;
 
@@ -108,16 +108,16 @@ class RollingChangeTest {
   void anUnhealthyVoterCountsOnlyWhileItServesReadsAndGetsNoLeadership() throws Exception {
     runs(Set.of(1L, 2L, 3L), voter(1), voter(2), voter(3));
     bench.sightings.clear();
-    bench.seenVitals =
-        new Vitals(
-            Vitals.Timers.DEFAULT,
-            new Vitals.Disk(2, 9000, ""),
-            Vitals.Cpu.NONE,
-            Vitals.Ram.NONE,
-            Vitals.Progress.NONE,
-            Vitals.Crashes.NONE,
+    bench.seenMeasurements =
+        new Measurements(
+            Measurements.Timers.DEFAULT,
+            new Measurements.Disk(2, 9000, ""),
+            Measurements.Cpu.NONE,
+            Measurements.Ram.NONE,
+            Measurements.Progress.NONE,
+            Measurements.Crashes.NONE,
             List.of(),
-            Vitals.Comparison.NONE);
+            Measurements.Comparison.NONE);
     bench.reachable("n2", 2, Duration.ZERO, true, Observations.intact(false));
     bench.etcds.blocked = Set.of(2L);
     assertRefused("", "no answer from n2");

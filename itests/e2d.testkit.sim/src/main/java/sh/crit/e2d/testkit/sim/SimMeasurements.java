@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.internal.cluster.EtcdExit;
-import sh.crit.e2d.internal.cluster.Vitals;
-import sh.crit.e2d.internal.vitals.VitalsSource;
+import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.vitals.MeasurementSource;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
@@ -24,7 +24,7 @@ import sh.crit.e2d.testkit.sim.etcd.MemberData;
  * world with a delay: medians span five samples, a port is unreachable after three failures, and
  * the members' values are compared only now and then.
  */
-final class SimVitals implements VitalsSource {
+final class SimMeasurements implements MeasurementSource {
   private static final long SAMPLE_MILLIS = 1000;
   private static final int WINDOW = 5;
   private static final int FAILURES = 3;
@@ -40,12 +40,12 @@ final class SimVitals implements VitalsSource {
   private final Deque<Long> syncs = new ArrayDeque<>();
   private final Deque<Long> waits = new ArrayDeque<>();
   private final Map<String, Integer> failures = new HashMap<>();
-  private Vitals latest = Vitals.NONE;
+  private Measurements latest = Measurements.NONE;
   private int crashes;
   private int untilComparison;
   private long revisionToReach;
 
-  SimVitals(Simulation sim, Machine machine, SimProcess process, SimScheduler scheduler) {
+  SimMeasurements(Simulation sim, Machine machine, SimProcess process, SimScheduler scheduler) {
     this.sim = sim;
     this.machine = machine;
     this.host = machine.host();
@@ -68,22 +68,22 @@ final class SimVitals implements VitalsSource {
   }
 
   @Override
-  public Vitals vitals() {
+  public Measurements measurements() {
     if (!sim.schedule().hasImpairment()) {
       return unsampled();
     }
-    return machine.measures() ? latest : Vitals.NONE;
+    return machine.measures() ? latest : Measurements.NONE;
   }
 
   /**
    * Schedules without unhealthy members take no samples, and only tell of a start that never ends.
    */
-  private Vitals unsampled() {
-    Vitals none = Vitals.NONE;
+  private Measurements unsampled() {
+    Measurements none = Measurements.NONE;
     if (host.server().filter(etcd -> !etcd.serves() && etcd.age() > LONG_START).isEmpty()) {
       return none;
     }
-    return new Vitals(
+    return new Measurements(
         none.timers(),
         none.disk(),
         none.processor(),
@@ -99,13 +99,13 @@ final class SimVitals implements VitalsSource {
       crashes = 0;
     }
     latest =
-        new Vitals(
-            Vitals.Timers.DEFAULT,
+        new Measurements(
+            Measurements.Timers.DEFAULT,
             disk(),
             cpu(),
-            Vitals.Ram.NONE,
+            Measurements.Ram.NONE,
             progress(),
-            new Vitals.Crashes(crashes, false, ""),
+            new Measurements.Crashes(crashes, false, ""),
             sim.machines().stream().filter(m -> m != machine).map(this::link).toList(),
             comparison());
     scheduler.after(Duration.ofMillis(SAMPLE_MILLIS), this::sample);
@@ -119,41 +119,41 @@ final class SimVitals implements VitalsSource {
     return window.stream().sorted().toList().get(window.size() / 2);
   }
 
-  private Vitals.Disk disk() {
-    Vitals.Disk before = latest.disk();
+  private Measurements.Disk disk() {
+    Measurements.Disk before = latest.disk();
     if (host.suffers(Affliction.STALLED_DISK)) {
-      return new Vitals.Disk(before.syncMillis(), lasting(true, before.stalledMillis()), "");
+      return new Measurements.Disk(before.syncMillis(), lasting(true, before.stalledMillis()), "");
     }
-    return new Vitals.Disk(
+    return new Measurements.Disk(
         median(syncs, machine.hasSlowDisk() ? 400 : 2),
         0,
         machine.diskContent().isFull() ? "No space left on device" : "");
   }
 
-  private Vitals.Cpu cpu() {
+  private Measurements.Cpu cpu() {
     if (host.server().isEmpty()) {
       waits.clear();
-      return Vitals.Cpu.NONE;
+      return Measurements.Cpu.NONE;
     }
     long percent = median(waits, host.suffers(Affliction.LACKS_PROCESSOR) ? 90 : 0);
-    return new Vitals.Cpu(percent, 100 / (100 - percent), false);
+    return new Measurements.Cpu(percent, 100 / (100 - percent), false);
   }
 
-  private Vitals.Progress progress() {
+  private Measurements.Progress progress() {
     long pid = process.state().pid();
     if (pid == 0 || host.server().isEmpty()) {
-      return Vitals.Progress.NONE;
+      return Measurements.Progress.NONE;
     }
     EtcdServer etcd = host.server().get();
-    Vitals.Progress before =
-        latest.progress().pid() == pid ? latest.progress() : Vitals.Progress.NONE;
+    Measurements.Progress before =
+        latest.progress().pid() == pid ? latest.progress() : Measurements.Progress.NONE;
     // An etcd that waits for its first quorum is as silent and idle as one that hangs.
     boolean idle = etcd.hangs() || (etcd.booted() && !etcd.serves() && !etcd.isStuck());
     boolean behind = etcd.serves() && etcd.data().revision() < revisionToReach;
     if (!behind) {
       revisionToReach = answering().stream().mapToLong(MemberData::revision).max().orElse(0);
     }
-    return new Vitals.Progress(
+    return new Measurements.Progress(
         pid,
         lasting(!etcd.serves(), before.silentMillis()),
         lasting(idle, before.idleMillis()),
@@ -169,11 +169,13 @@ final class SimVitals implements VitalsSource {
   }
 
   /** A port at which nothing listens is unreachable too. */
-  private Vitals.Link link(Machine other) {
-    List<Vitals.Port> unreachable = new ArrayList<>();
-    for (Vitals.Port port : Vitals.Port.values()) {
+  private Measurements.Link link(Machine other) {
+    List<Measurements.Port> unreachable = new ArrayList<>();
+    for (Measurements.Port port : Measurements.Port.values()) {
       boolean listens =
-          port == Vitals.Port.GOSSIP ? other.applianceRuns() : other.host().server().isPresent();
+          port == Measurements.Port.GOSSIP
+              ? other.applianceRuns()
+              : other.host().server().isPresent();
       String key = port.name() + other.node();
       if (listens
           && sim.network().connected(Channel.valueOf(port.name()), host.node(), other.node())) {
@@ -182,7 +184,7 @@ final class SimVitals implements VitalsSource {
         unreachable.add(port);
       }
     }
-    return new Vitals.Link(other.host().peerUrl(), unreachable, 1, 0);
+    return new Measurements.Link(other.host().peerUrl(), unreachable, 1, 0);
   }
 
   /** Returns the members of the local etcd's cluster that answer this node, if that etcd does. */
@@ -197,7 +199,7 @@ final class SimVitals implements VitalsSource {
   }
 
   /** The last result stays until the next, also when its members are gone. */
-  private Vitals.Comparison comparison() {
+  private Measurements.Comparison comparison() {
     if (!machine.hasWorkedFor(0) || --untilComparison > 0) {
       return latest.comparison();
     }
@@ -212,7 +214,7 @@ final class SimVitals implements VitalsSource {
     compared.forEach(data ->
         versions.computeIfAbsent(data.version(), v -> new ArrayList<>()).add(data.memberId()));
     // The order must not give away which version is the right one.
-    return new Vitals.Comparison(
+    return new Measurements.Comparison(
         own.clusterId(),
         own.revision(),
         versions.values().stream().sorted(Comparator.comparing(ids -> ids.get(0))).toList());

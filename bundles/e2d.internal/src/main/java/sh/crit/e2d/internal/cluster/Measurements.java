@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param links one for each other node that was probed
  */
-public record Vitals(
+public record Measurements(
     Timers timers,
     Disk disk,
     Cpu processor,
@@ -20,9 +20,9 @@ public record Vitals(
   /** A figure that could not be measured. It never counts as unhealthy. */
   public static final int UNKNOWN = -1;
 
-  /** The vitals of a node that has measured nothing. */
-  public static final Vitals NONE =
-      new Vitals(
+  /** The measurements of a node that has measured nothing. */
+  public static final Measurements NONE =
+      new Measurements(
           Timers.DEFAULT,
           Disk.NONE,
           Cpu.NONE,
@@ -32,7 +32,7 @@ public record Vitals(
           List.of(),
           Comparison.NONE);
 
-  public Vitals {
+  public Measurements {
     links = List.copyOf(links);
   }
 

@@ -9,14 +9,14 @@ import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
+import sh.crit.e2d.internal.cluster.Measurements.Cpu;
+import sh.crit.e2d.internal.cluster.Measurements.Crashes;
+import sh.crit.e2d.internal.cluster.Measurements.Disk;
+import sh.crit.e2d.internal.cluster.Measurements.Progress;
+import sh.crit.e2d.internal.cluster.Measurements.Ram;
+import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
-import sh.crit.e2d.internal.cluster.Vitals.Cpu;
-import sh.crit.e2d.internal.cluster.Vitals.Crashes;
-import sh.crit.e2d.internal.cluster.Vitals.Disk;
-import sh.crit.e2d.internal.cluster.Vitals.Progress;
-import sh.crit.e2d.internal.cluster.Vitals.Ram;
-import sh.crit.e2d.internal.cluster.Vitals.Timers;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
@@ -26,8 +26,8 @@ import sh.crit.e2d.internal.runtime.Loop;
  * Measures this machine and its etcd. Whatever can block has a loop of its own, so that the other
  * figures stay current. They can be read at once from any thread.
  */
-public final class LocalVitals implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LocalVitals.class);
+public final class LocalMeasurements implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMeasurements.class);
   private static final Duration SOON = Duration.ofSeconds(1);
   private static final Duration USUAL = Duration.ofMillis(2_500);
   private static final Duration SELDOM = Duration.ofSeconds(5);
@@ -58,7 +58,7 @@ public final class LocalVitals implements AutoCloseable {
   private volatile Runnable onSilence = () -> {};
 
   /** Begins to measure. */
-  public LocalVitals(
+  public LocalMeasurements(
       NodeFiles files, Timers timers, EtcdProcess process, EtcdAsker asker, Gossip gossip) {
     this.files = files;
     this.timers = timers;

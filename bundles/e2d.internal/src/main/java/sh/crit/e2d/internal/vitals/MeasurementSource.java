@@ -1,17 +1,18 @@
 package sh.crit.e2d.internal.vitals;
 
-import sh.crit.e2d.internal.cluster.Vitals;
+import sh.crit.e2d.internal.cluster.Measurements;
 
 /**
  * Measures this node in the background.
  *
- * <p><b>Lifecycle.</b> Optional: without it, the node's vitals are unknown. <b>Threading.</b> Any
- * thread. <b>Errors.</b> None; what cannot be measured is unknown. <b>Cancellation.</b> Not needed.
+ * <p><b>Lifecycle.</b> Optional: without it, the node's measurements are unknown. <b>Threading.</b>
+ * Any thread. <b>Errors.</b> None; what cannot be measured is unknown. <b>Cancellation.</b> Not
+ * needed.
  */
 @FunctionalInterface
-public interface VitalsSource {
+public interface MeasurementSource {
   /** The latest figures. Returns at once, also while the disk stands still. */
-  Vitals vitals();
+  Measurements measurements();
 
   /**
    * Calls back after each measurement that finds etcd silent, so that a node at rest reacts at
