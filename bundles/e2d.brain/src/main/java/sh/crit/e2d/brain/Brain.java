@@ -25,7 +25,7 @@ public final class Brain {
    * @param spec the cluster that the operator wants
    * @param seen what was observed
    * @param memory from the previous decision, or {@link Memory#fresh}
-   * @param nowNanos the appliance's monotonic clock
+   * @param nowNanos e2d's monotonic clock
    * @return never null; if it is too early for a step after a failure, the decision says so
    */
   public static Decision decide(ClusterSpec spec, Observation seen, Memory memory, long nowNanos) {

@@ -12,7 +12,7 @@ public sealed interface Fact<T> {
   /** The source of the fact. */
   String source();
 
-  /** The time of the observation, on the appliance's monotonic clock. */
+  /** The time of the observation, on e2d's monotonic clock. */
   long atNanos();
 
   /** The value, unless it is unknown. */

@@ -7,7 +7,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
  * The name and addresses of this node.
  *
  * @param name the etcd member name
- * @param instance random, new at each start of the appliance
+ * @param instance random, new at each start of e2d
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address

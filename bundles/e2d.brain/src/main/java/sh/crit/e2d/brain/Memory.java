@@ -3,14 +3,14 @@ package sh.crit.e2d.brain;
 import java.util.OptionalLong;
 
 /**
- * What a node remembers from one decision to the next. It is lost when the appliance restarts, so
- * nothing that must never be forgotten belongs here.
+ * What a node remembers from one decision to the next. It is lost when e2d restarts, so nothing
+ * that must never be forgotten belongs here.
  *
  * @param startedNanos since when other nodes could be heard
  * @param joining the member ID under which this node was added but has not started yet
  * @param retries failures, and the pause that follows them
  * @param hadData whether this node saw member data here that it did not move aside
- * @param bootstrappedHere whether etcd was started as an initial member since the appliance started
+ * @param bootstrappedHere whether etcd was started as an initial member since e2d started
  * @param memberFailures since when other members have had failures
  * @param quorumLoss whether the majority is lost, and which node this one wants to recover from
  * @param restoreProgress the progress of a restore

@@ -127,7 +127,7 @@ public record Observation(
    * When a member's etcd last answered this node.
    *
    * @param memberId etcd's member ID
-   * @param answeredNanos on the appliance's monotonic clock
+   * @param answeredNanos on e2d's monotonic clock
    */
   public record Heartbeat(long memberId, long answeredNanos) {}
 

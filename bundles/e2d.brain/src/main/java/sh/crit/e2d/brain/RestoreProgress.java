@@ -36,7 +36,7 @@ public record RestoreProgress(
     untoldSince = Collections.unmodifiableMap(new TreeMap<>(untoldSince));
   }
 
-  /** Nothing was restored since the appliance started. */
+  /** Nothing was restored since e2d started. */
   public static final RestoreProgress NONE =
       new RestoreProgress("", "", Optional.empty(), List.of(), OptionalLong.empty(), Map.of());
 

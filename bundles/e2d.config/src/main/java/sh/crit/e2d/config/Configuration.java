@@ -107,7 +107,7 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
    *
    * @param client where etcd serves clients
    * @param peer where etcd serves its peers
-   * @param gossip where the appliance exchanges gossip
+   * @param gossip where e2d exchanges gossip
    */
   public record Network(Listener client, Listener peer, Listener gossip) {}
 

@@ -30,7 +30,7 @@ public final class Preflight {
   private final HostAddresses hosts = new LocalHostAddresses();
 
   /**
-   * @param e2dHome the directory of the unpacked appliance, which may contain an etcd; empty if
+   * @param e2dHome the directory of the unpacked e2d process, which may contain an etcd; empty if
    *     unknown
    * @param environment the process's environment; only PATH is used
    */

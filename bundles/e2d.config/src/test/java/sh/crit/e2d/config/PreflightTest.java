@@ -374,7 +374,7 @@ class PreflightTest {
     assertTrue(warnings.contains("initialPeers: no-such-host.invalid does not"), warnings);
     assertTrue(warnings.contains("quota-backend-bytes is 976.6 KiB, and the database"), warnings);
 
-    record(new NodeFiles(dataDir).appliancePid());
+    record(new NodeFiles(dataDir).e2dPid());
     assertEquals(report.problems(), preflight.validate(loaded, dataDir).problems());
   }
 
@@ -415,7 +415,7 @@ class PreflightTest {
   @Test
   void refusesAChangeToTheDirectoryOfAnotherNode() throws IOException {
     Path other = directory.resolve("other");
-    record(new NodeFiles(other).appliancePid());
+    record(new NodeFiles(other).e2dPid());
 
     Report report = change(yaml().replace(dataDir.toString(), other.toString()), Keys.DATA_DIR);
 
@@ -423,8 +423,8 @@ class PreflightTest {
   }
 
   @Test
-  void refusesIfAnApplianceRunsAlready() throws IOException {
-    record(new NodeFiles(dataDir).appliancePid());
+  void refusesIfAnE2dRunsAlready() throws IOException {
+    record(new NodeFiles(dataDir).e2dPid());
     assertEquals(
         List.of(
             IN
@@ -438,7 +438,7 @@ class PreflightTest {
 
   @Test
   void ignoresRecordsOfEndedProcesses() throws IOException {
-    Path file = new NodeFiles(dataDir).appliancePid();
+    Path file = new NodeFiles(dataDir).e2dPid();
     Files.createDirectories(file.getParent());
     new ProcessRecord(ProcessHandle.current().pid(), "another boot", "java").write(file);
     assertFalse(problems(yaml()).stream().anyMatch(line -> line.contains("already running")));
@@ -453,7 +453,7 @@ class PreflightTest {
     assertEquals(2, thrown.getMessage().lines().count());
   }
 
-  /** This process stands in for an appliance. */
+  /** This process stands in for an e2d process. */
   private static void record(Path file) throws IOException {
     Files.createDirectories(file.getParent());
     Files.setPosixFilePermissions(

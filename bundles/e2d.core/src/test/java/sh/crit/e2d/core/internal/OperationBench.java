@@ -30,7 +30,7 @@ import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.core.internal.operation.maintenance.SpaceMaintenance;
 import sh.crit.e2d.core.internal.operation.restart.ConfigReconciler;
 import sh.crit.e2d.core.internal.operation.restart.PodSetReader;
-import sh.crit.e2d.core.internal.service.ApplianceService;
+import sh.crit.e2d.core.internal.service.ClusterManagerService;
 import sh.crit.e2d.core.internal.state.FileOwnerMemory;
 import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.BootstrapRecord;
@@ -280,7 +280,7 @@ public final class OperationBench {
   }
 
   /** The service for commands and monitoring, after the engine has observed everything. */
-  public ApplianceService service() {
+  public ClusterManagerService service() {
     return service(engine());
   }
 
@@ -290,10 +290,10 @@ public final class OperationBench {
     scheduler.run();
   }
 
-  public ApplianceService service(Engine engine) {
+  public ClusterManagerService service(Engine engine) {
     DiscoveryView nobody = new DiscoveryView("static", List.of(), List.of(), List.of(), "", 1);
     OperationService operations = new OperationService(parts(), engine, OperationWait.REAL);
-    return new ApplianceService(
+    return new ClusterManagerService(
         parts(),
         engine,
         operations,

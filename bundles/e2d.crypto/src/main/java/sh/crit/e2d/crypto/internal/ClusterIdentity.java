@@ -71,7 +71,7 @@ record ClusterIdentity(PrivateKey privateKey, X509Certificate certificate) {
 
   /**
    * Normalizes the point itself: BouncyCastle would use random numbers for that, which takes too
-   * long while the appliance starts.
+   * long while e2d starts.
    */
   private static SubjectPublicKeyInfo publicKey(X9ECParameters curve, BigInteger scalar) {
     ECPoint product = new FixedPointCombMultiplier().multiply(curve.getG(), scalar);

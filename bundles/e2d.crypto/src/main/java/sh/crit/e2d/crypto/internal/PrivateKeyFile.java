@@ -103,7 +103,7 @@ public final class PrivateKeyFile {
 
   /**
    * Parsed here, because the factory searches for small factors with random numbers, which takes
-   * too long while the appliance starts.
+   * too long while e2d starts.
    */
   private static AsymmetricKeyParameter rsa(RSAPrivateKey key) throws IOException {
     if (!key.getPrime1().multiply(key.getPrime2()).equals(key.getModulus())) {

@@ -43,7 +43,7 @@ final class Announcer {
   private boolean repeating;
 
   /**
-   * @param clock nanoseconds of the appliance's monotonic clock
+   * @param clock nanoseconds of e2d's monotonic clock
    */
   Announcer(LongSupplier clock, GroupJoiner membership, PeerSightings sightings) {
     this.clock = clock;

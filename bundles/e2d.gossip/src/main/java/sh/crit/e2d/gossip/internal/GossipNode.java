@@ -38,7 +38,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /**
-   * @param clock nanoseconds of the appliance's monotonic clock
+   * @param clock nanoseconds of e2d's monotonic clock
    */
   GossipNode(GossipSettings settings, GossipCredentials credentials, LongSupplier clock) {
     this(settings, credentials, clock, INTERVAL);

@@ -40,7 +40,7 @@ final class PeerSightings {
   private record Entry(PeerSighting sighting, long sequence) {}
 
   /**
-   * @param clock nanoseconds of the appliance's monotonic clock
+   * @param clock nanoseconds of e2d's monotonic clock
    */
   PeerSightings(LongSupplier clock) {
     this.clock = clock;

@@ -27,7 +27,7 @@ final class UnjoinedPeers {
   private final Map<InetSocketAddress, Long> knownSince = new HashMap<>();
 
   /**
-   * @param clock nanoseconds of the appliance's monotonic clock
+   * @param clock nanoseconds of e2d's monotonic clock
    */
   UnjoinedPeers(LongSupplier clock) {
     this.clock = clock;

@@ -10,7 +10,7 @@ package sh.crit.e2d.internal.cluster;
 public record EtcdExit(Reason reason, int exitCode, String detail) {
   /** Exit reasons that lead to different decisions. */
   public enum Reason {
-    /** The appliance has stopped it. */
+    /** e2d has stopped it. */
     STOPPED,
     /** It was removed from the cluster and will never serve with this data again. */
     REMOVED,

@@ -9,7 +9,7 @@ import sh.crit.e2d.api.model.Stance;
  * The state that a node sends to its peers by gossip.
  *
  * @param name the etcd member name
- * @param instance random, new at each start of the appliance; distinguishes nodes of the same name
+ * @param instance random, new at each start of e2d; distinguishes nodes of the same name
  * @param peerUrl advertised etcd peer URL
  * @param clientUrl advertised etcd client URL
  * @param gossip advertised gossip address

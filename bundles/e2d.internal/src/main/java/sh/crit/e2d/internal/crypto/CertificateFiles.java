@@ -10,10 +10,11 @@ import sh.crit.e2d.api.error.E2dException;
  * The files of a cluster's own certificate authority and of the pairs that it signs.
  *
  * <p><b>Lifecycle.</b> Stateless; also found by {@link java.util.ServiceLoader}, because it works
- * without an appliance. <b>Threading.</b> Any thread; of two concurrent calls for one directory one
- * fails. <b>Errors.</b> {@link E2dException} with BAD_USAGE for invalid hosts, BAD_CONFIGURATION
- * for files that do not belong together, STORAGE_UNUSABLE for files that cannot be read or written;
- * the message names the file and never the content of a key. <b>Cancellation.</b> Local work only.
+ * without an e2d process. <b>Threading.</b> Any thread; of two concurrent calls for one directory
+ * one fails. <b>Errors.</b> {@link E2dException} with BAD_USAGE for invalid hosts,
+ * BAD_CONFIGURATION for files that do not belong together, STORAGE_UNUSABLE for files that cannot
+ * be read or written; the message names the file and never the content of a key.
+ * <b>Cancellation.</b> Local work only.
  */
 public interface CertificateFiles {
   /**

@@ -98,13 +98,13 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("client-certificates.json");
   }
 
-  /** The {@link ProcessRecord} of the appliance. */
-  public Path appliancePid() {
+  /** The {@link ProcessRecord} of e2d. */
+  public Path e2dPid() {
     return home().resolve("appliance.pid");
   }
 
-  /** The file on which a running appliance holds a lock. */
-  public Path applianceLock() {
+  /** The file on which a running e2d process holds a lock. */
+  public Path e2dLock() {
     return home().resolve("appliance.lock");
   }
 
@@ -143,7 +143,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("etcd.flags");
   }
 
-  /** How the next appliance starts etcd before anything else; absent unless all is well. */
+  /** How the next e2d process starts etcd before anything else; absent unless all is well. */
   public Path etcdRestart() {
     return home().resolve("etcd.restart");
   }
@@ -175,7 +175,7 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("former").resolve("etcd");
   }
 
-  /** Log files of the appliance and of etcd. */
+  /** Log files of e2d and of etcd. */
   public Path logs() {
     return home().resolve("log");
   }

@@ -7,7 +7,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
 /**
- * Shares each appliance's {@link NodeInfo} with its peers.
+ * Shares each e2d process's {@link NodeInfo} with its peers.
  *
  * <p><b>Lifecycle.</b> Joins in the background as soon as it has a configuration; {@link #publish}
  * and {@link #seeds} may be called before that. <b>Threading.</b> Any thread; no method blocks on

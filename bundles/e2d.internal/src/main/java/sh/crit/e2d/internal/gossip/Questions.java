@@ -8,7 +8,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
- * Sends questions to other appliances and answers theirs, over the connections of {@link Gossip}.
+ * Sends questions to other e2d processes and answers theirs, over the connections of {@link
+ * Gossip}.
  *
  * <p><b>Lifecycle.</b> As that of {@link Gossip}; open questions end as {@link Outcome#SILENT} when
  * it closes. <b>Threading.</b> Any thread; {@link #ask} may take a second if it has to connect.

@@ -122,7 +122,7 @@ public interface NodeService extends Appliance {
   List<String> newerBackups(String backup) throws E2dException;
 
   /**
-   * Stops etcd, then returns; after that the appliance shuts down.
+   * Stops etcd, then returns; after that e2d shuts down.
    *
    * @throws E2dException if etcd did not stop
    */

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param leader the leader's name, empty if unknown
  * @param etcdVersion the version of the etcd binary in use
  * @param etcdPid the process id of the local etcd, 0 if it is not running
- * @param etcdAdopted whether an earlier appliance started that process
+ * @param etcdAdopted whether an earlier e2d process started that process
  * @param peerUrl this node's advertised peer URL
  * @param clientUrl this node's advertised client URL
  * @param gossip this node's gossip address

@@ -6,7 +6,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
  * Brings the advice of the configured {@link DiscoveryProvider}, or on the store, to {@code e2d
- * doctor}. An OSGi service of the appliance, which plugins do not implement.
+ * doctor}. An OSGi service of e2d, which plugins do not implement.
  *
  * <p><b>Threading.</b> Any thread; blocks for seconds. <b>Errors.</b> None: a failure is a finding.
  */

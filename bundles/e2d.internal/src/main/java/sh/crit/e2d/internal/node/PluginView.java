@@ -3,16 +3,16 @@ package sh.crit.e2d.internal.node;
 import java.util.List;
 
 /**
- * A file of {@code plugins/}, or one of the appliance's own bundles that provides something.
+ * A file of {@code plugins/}, or one of e2d's own bundles that provides something.
  *
  * @param name the bundle's symbolic name, or the name of the file if it has none
  * @param version its version, empty if it has none
- * @param file the file in {@code plugins/}; empty for a bundle of the appliance
+ * @param file the file in {@code plugins/}; empty for a bundle of e2d
  * @param provides what the configuration may refer to, such as {@code discovery dns/a} or {@code
  *     storage s3}
  * @param state its state
- * @param replaces the version of the appliance's own bundle that it replaces; empty for none
- * @param since when it got this state, ISO-8601 in UTC; empty for a bundle of the appliance
+ * @param replaces the version of e2d's own bundle that it replaces; empty for none
+ * @param since when it got this state, ISO-8601 in UTC; empty for a bundle of e2d
  * @param reason why it is not active, or another remark, in one line; may be empty
  */
 public record PluginView(

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Reports problems that an operator should solve although the node works. Any bundle can register
- * such a service; the appliance shows all warnings in its status.
+ * such a service; e2d shows all warnings in its status.
  *
  * <p><b>Lifecycle.</b> Called for each status while the service is registered; its warnings end
  * with it.

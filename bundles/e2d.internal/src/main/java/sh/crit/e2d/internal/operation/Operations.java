@@ -34,10 +34,10 @@ public final class Operations {
    * Gives the operation. A plan is a normal answer, but a confirmed operation must be carried out.
    */
   public static CommandResult<OperationView> give(
-      NodeService appliance, Operation.Kind kind, String subject, Call call) throws E2dException {
+      NodeService nodeService, Operation.Kind kind, String subject, Call call) throws E2dException {
     Operation operation =
         new Operation(kind, subject, call.value("--confirm"), call.has("--without-backup"));
-    OperationView view = appliance.operation(operation, call.progress());
+    OperationView view = nodeService.operation(operation, call.progress());
     if (!view.done() && call.has("--confirm")) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,

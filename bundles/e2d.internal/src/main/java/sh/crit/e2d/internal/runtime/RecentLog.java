@@ -1,7 +1,7 @@
 package sh.crit.e2d.internal.runtime;
 
 /**
- * The end of the appliance's log, wherever that is written to. An OSGi service.
+ * The end of e2d's log, wherever that is written to. An OSGi service.
  *
  * <p><b>Lifecycle.</b> As that of the process. <b>Threading.</b> Any thread; returns at once.
  * <b>Errors.</b> None.

@@ -13,9 +13,9 @@ import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
- * Writes lines that the appliance can do without, such as its log, in their order and on a thread
- * of its own. Whoever offers a line never waits for a pipe or a disk. Lines that find no space in
- * memory or cannot be written are dropped, counted and reported.
+ * Writes lines that e2d can do without, such as its log, in their order and on a thread of its own.
+ * Whoever offers a line never waits for a pipe or a disk. Lines that find no space in memory or
+ * cannot be written are dropped, counted and reported.
  *
  * <p>Logback's asynchronous appender does not fit, because it limits lines instead of bytes, and
  * does not count what it drops. A blocked log fails no health check, because it often hits all

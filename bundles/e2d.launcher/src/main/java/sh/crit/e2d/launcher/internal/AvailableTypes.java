@@ -13,8 +13,8 @@ import sh.crit.e2d.config.ConfigurationProblem;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.StorageOffers;
 import sh.crit.e2d.config.ValueOrigin;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.BundleOffers;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * The values that bundles provide for a configuration.
@@ -28,7 +28,7 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
   private static final String FILE = "snapshot.file";
   private static final String STARTS = "the node starts anyway, because it has data";
 
-  static AvailableTypes by(ApplianceLayout layout) throws E2dException {
+  static AvailableTypes by(InstallLayout layout) throws E2dException {
     try {
       return new AvailableTypes(
           BundleOffers.DISCOVERY_TYPES.of(layout),

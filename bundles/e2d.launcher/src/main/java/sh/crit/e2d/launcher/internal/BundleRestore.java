@@ -29,7 +29,7 @@ import sh.crit.e2d.config.Relocation;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.internal.files.RecoveryFiles.Contents;
-import sh.crit.e2d.launcher.internal.node.ApplianceLock;
+import sh.crit.e2d.launcher.internal.node.ProcessLock;
 import sh.crit.e2d.spi.command.Call;
 
 /**
@@ -186,7 +186,7 @@ final class BundleRestore {
 
   private static void requireUnused(NodeFiles files) throws IOException, E2dException {
     try (NewFiles none = new NewFiles(List.of(files.dataDir()))) {
-      for (Path used : List.of(files.applianceLock(), files.appliancePid(), files.seenBackups())) {
+      for (Path used : List.of(files.e2dLock(), files.e2dPid(), files.seenBackups())) {
         none.requireNoLink(used);
       }
     }
@@ -197,7 +197,7 @@ final class BundleRestore {
           "the disk of %s is not mounted, and may have data; mount it, or remove it from %s"
               .formatted(disk.get().place(), disk.get().listedIn()));
     }
-    ApplianceLock.requireFree(files);
+    ProcessLock.requireFree(files);
     if (FileTree.exists(files.member())) {
       throw refused(
           ErrorCode.PRECONDITION_FAILED,

@@ -19,7 +19,7 @@ import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.ValueOrigin;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
@@ -32,7 +32,7 @@ import sh.crit.e2d.launcher.internal.process.SystemService;
  */
 record CheckRequest(
     String file, String edited, List<String> keys, Map<String, String> environment) {
-  Preflight.Report run(ApplianceLayout layout) throws E2dException {
+  Preflight.Report run(InstallLayout layout) throws E2dException {
     NextStart start = new NextStart(layout, environment, ConfigurationChoice.ofFile(Path.of(file)));
     return keys.isEmpty()
         ? start.validate()
@@ -42,7 +42,7 @@ record CheckRequest(
   }
 
   /** Runs the checks with the rights of the service, or else in this process with a warning. */
-  Preflight.Report runAs(SystemService service, ApplianceLayout layout) throws E2dException {
+  Preflight.Report runAs(SystemService service, InstallLayout layout) throws E2dException {
     for (List<String> wrapper : service.wrappers()) {
       List<String> command = new ArrayList<>(wrapper);
       command.addAll(

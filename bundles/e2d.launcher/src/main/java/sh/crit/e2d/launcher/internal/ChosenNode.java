@@ -16,7 +16,7 @@ import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.StoredSettings;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
@@ -27,13 +27,13 @@ import sh.crit.e2d.spi.command.Command;
  * with the service's variables, and root checks it with the service's rights.
  */
 final class ChosenNode implements StoredSettings.Loader {
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final ConfigurationChoice choice;
   private final Optional<SystemService> service;
   private final Map<String, String> environment;
   private final LibraryChecker checker;
 
-  ChosenNode(ApplianceLayout layout, Map<String, String> ofCaller, ConfigurationChoice choice) {
+  ChosenNode(InstallLayout layout, Map<String, String> ofCaller, ConfigurationChoice choice) {
     this.layout = layout;
     this.choice = choice;
     this.service =

@@ -26,7 +26,7 @@ import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.node.DataLocation;
@@ -38,10 +38,10 @@ final class LibraryChecker implements ConfigurationChecker {
       "so the data directory is unknown, and no running node was started with this"
           + " configuration; select the right one with -c";
 
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final Map<String, String> environment;
 
-  LibraryChecker(ApplianceLayout layout, Map<String, String> environment) {
+  LibraryChecker(InstallLayout layout, Map<String, String> environment) {
     this.layout = layout;
     this.environment = environment;
   }
@@ -117,8 +117,8 @@ final class LibraryChecker implements ConfigurationChecker {
   }
 
   /**
-   * The data directory of a running appliance that was started with this configuration, because the
-   * file may have changed since; otherwise the configured one.
+   * The data directory of a running e2d process that was started with this configuration, because
+   * the file may have changed since; otherwise the configured one.
    */
   NodeFiles locate(ConfigurationChoice choice) throws E2dException {
     ConfigurationLoader loader = loader(source(choice), scheme -> false);
@@ -141,13 +141,13 @@ final class LibraryChecker implements ConfigurationChecker {
   /** A control socket proves nothing, because a copy of a data directory has one too. */
   private static boolean isInUse(NodeFiles files) {
     try {
-      return NodeProcesses.recordedAppliance(files).isPresent();
+      return NodeProcesses.recordedE2d(files).isPresent();
     } catch (IOException e) {
       return false;
     }
   }
 
-  /** The data directory of the appliance that runs with this file. */
+  /** The data directory of the e2d process that runs with this file. */
   Optional<Path> running(ConfigurationChoice choice) {
     return choice.text().isPresent()
         ? Optional.empty()

@@ -88,7 +88,7 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
     }
     List<String> unremembered =
         node.location().remember().filter(any -> !isContainer()).stream().toList();
-    LaunchLogging.appliance(context.around().layout(), background ? node.files().logs() : null);
+    LaunchLogging.e2d(context.around().layout(), background ? node.files().logs() : null);
     first.report();
     List<Path> memory = node.location().memory().directories();
     NodeRun run = new NodeRun(context.around().layout(), Versions.own(), memory, unremembered);
@@ -199,9 +199,9 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
         StopReport.ofDetached(ended, files) + "\n");
   }
 
-  /** Records which classes a start needs, when the appliance is installed. */
+  /** Records which classes a start needs, when e2d is installed. */
   private int train() throws E2dException, InterruptedException {
-    LaunchLogging.appliance(context.around().layout(), null);
+    LaunchLogging.e2d(context.around().layout(), null);
     new ArchiveTraining(context.around().layout(), Versions.own()).run(context.checker());
     return OfflineContext.SUCCESS;
   }

@@ -14,13 +14,13 @@ import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.launcher.internal.process.SystemService;
 
 /** Checks, with the rights of this process, whether the next start would accept a configuration. */
 record NextStart(
-    ApplianceLayout layout, Map<String, String> environment, ConfigurationChoice choice) {
+    InstallLayout layout, Map<String, String> environment, ConfigurationChoice choice) {
   /** Checks the configuration as it is. */
   Preflight.Report validate() throws E2dException {
     LibraryChecker.Read read = checker().load(LibraryChecker.source(choice));

@@ -4,14 +4,14 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * The environment of the process.
  *
- * @param layout of the called appliance
- * @param directory the user's directory; the scripts change to the appliance's own directory, where
- *     the shared class archive is valid
+ * @param layout of the called e2d process
+ * @param directory the user's directory; the scripts change to e2d's own directory, where the
+ *     shared class archive is valid
  * @param environment the environment variables
  * @param in standard input
  * @param out standard output
@@ -20,7 +20,7 @@ import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
  * @param screen whether standard output is a terminal
  */
 public record ProcessEnvironment(
-    ApplianceLayout layout,
+    InstallLayout layout,
     Path directory,
     Map<String, String> environment,
     InputStream in,
@@ -35,7 +35,7 @@ public record ProcessEnvironment(
   /** The environment of this process. */
   public static ProcessEnvironment ofProcess() {
     return new ProcessEnvironment(
-        ApplianceLayout.at(Path.of(System.getProperty("e2d.home", "."))),
+        InstallLayout.at(Path.of(System.getProperty("e2d.home", "."))),
         Path.of(System.getProperty("e2d.cwd", "")).toAbsolutePath(),
         System.getenv(),
         System.in,

@@ -18,11 +18,11 @@ final class StopReport {
           ? "no process was running for " + files.dataDir()
           : "stopped " + etcd + "; e2d was not running";
     }
-    String appliance = "e2d (process " + stopped.appliance().getAsLong() + ")";
-    return "stopped " + (etcd.isEmpty() ? appliance : etcd + " and " + appliance);
+    String e2d = "e2d (process " + stopped.appliance().getAsLong() + ")";
+    return "stopped " + (etcd.isEmpty() ? e2d : etcd + " and " + e2d);
   }
 
-  /** The same for an appliance that ended alone, while its etcd keeps serving. */
+  /** The same for an e2d process that ended alone, while its etcd keeps serving. */
   static String ofDetached(Stopped ended, NodeFiles files) {
     String etcd = etcd(ended);
     String left =

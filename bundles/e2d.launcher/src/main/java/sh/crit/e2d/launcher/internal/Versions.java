@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import sh.crit.e2d.common.etcd.BundledEtcds;
 import sh.crit.e2d.common.etcd.DefaultEtcd;
 import sh.crit.e2d.launcher.Main;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * The versions in use.
  *
- * @param e2d of the appliance
+ * @param e2d of e2d
  * @param java of the running JVM
  * @param etcd the one of {@code etcds} that new clusters get
  * @param etcds of the etcds that come with e2d, the oldest first
@@ -37,7 +37,7 @@ record Versions(String e2d, String java, String etcd, List<String> etcds) {
     return properties.getProperty("version");
   }
 
-  static Versions of(ApplianceLayout layout) {
+  static Versions of(InstallLayout layout) {
     List<Path> bundled = BundledEtcds.in(layout.home());
     List<String> etcds = bundled.stream().map(Versions::ask).toList();
     String forNewClusters = etcds.isEmpty() ? NONE : etcds.get(DefaultEtcd.indexIn(bundled));

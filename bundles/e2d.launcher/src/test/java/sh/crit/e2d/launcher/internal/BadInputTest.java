@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.launcher.internal.framework.TestAppliance;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
+import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 import sh.crit.e2d.testkit.net.FreePorts;
 
 /** A user's mistake causes one line and exit code 2, and changes nothing on disk. */
@@ -33,7 +33,7 @@ class BadInputTest {
   private static final String HOST = "127.0.0.1";
 
   @TempDir Path dir;
-  private ApplianceLayout layout;
+  private InstallLayout layout;
 
   private record Result(int exit, String out, String err) {}
 
@@ -41,9 +41,9 @@ class BadInputTest {
   void unpack() throws IOException {
     // The program switches logging off unless it has been set up, also for the tests that follow.
     LoggerFactory.getILoggerFactory();
-    TestAppliance appliance = new TestAppliance(dir.resolve("home"));
-    appliance.bundle("static", false, false, "E2D-Discovery-Types", "static");
-    layout = appliance.layout();
+    TestInstallation nodeService = new TestInstallation(dir.resolve("home"));
+    nodeService.bundle("static", false, false, "E2D-Discovery-Types", "static");
+    layout = nodeService.layout();
   }
 
   private Result e2d(String... words) {

@@ -34,7 +34,7 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.RecoveryFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 /** What {@code restore --bundle} does to a machine; the bundle's format has tests of its own. */
@@ -80,7 +80,7 @@ class BundleRestoreTest {
     PrintStream none = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
     ProcessEnvironment around =
         new ProcessEnvironment(
-            ApplianceLayout.at(dir.resolve("home")),
+            InstallLayout.at(dir.resolve("home")),
             dir,
             Map.of("E2D_BUNDLE_PASSPHRASE", "\ufeffsecret\r"),
             InputStream.nullInputStream(),

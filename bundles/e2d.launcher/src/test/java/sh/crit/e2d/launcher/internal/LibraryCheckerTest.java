@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.launcher.internal.framework.TestAppliance;
+import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 
 class LibraryCheckerTest {
@@ -21,10 +21,10 @@ class LibraryCheckerTest {
   /** Problems of discovery must not prevent a cluster's data from being served. */
   @Test
   void nodeWithDataStartsWithoutDiscoveryCredentials() throws Exception {
-    TestAppliance appliance = new TestAppliance(directory.resolve("home"));
-    appliance.bundle(
+    TestInstallation nodeService = new TestInstallation(directory.resolve("home"));
+    nodeService.bundle(
         "cloud", false, false, "E2D-Discovery-Types", "cloud/tags;needs=*;env=A_TOKEN");
-    LibraryChecker checker = new LibraryChecker(appliance.layout(), Map.of());
+    LibraryChecker checker = new LibraryChecker(nodeService.layout(), Map.of());
     Path data = directory.resolve("data");
     ConfigurationChoice choice =
         new ConfigurationChoice(
@@ -40,7 +40,7 @@ class LibraryCheckerTest {
     Files.createDirectories(data.resolve("member/wal"));
     assertEquals(
         lacks + "; the node starts anyway, because it has data",
-        new NextStart(appliance.layout(), Map.of(), choice)
+        new NextStart(nodeService.layout(), Map.of(), choice)
             .validate()
             .warnings()
             .get(0)
@@ -49,9 +49,9 @@ class LibraryCheckerTest {
 
   @Test
   void aNodeWithDataStartsWithoutBackupsOnlyIfItHasRejoinedAQuorum() throws Exception {
-    TestAppliance appliance = new TestAppliance(directory.resolve("home"));
-    appliance.bundle("files", false, false, "E2D-Storage-Schemes", "file");
-    LibraryChecker checker = new LibraryChecker(appliance.layout(), Map.of());
+    TestInstallation nodeService = new TestInstallation(directory.resolve("home"));
+    nodeService.bundle("files", false, false, "E2D-Storage-Schemes", "file");
+    LibraryChecker checker = new LibraryChecker(nodeService.layout(), Map.of());
     String store = "snapshot: {file: 'file:///backups/etcd.snapshot'}";
 
     assertFalse(checker.check(choice("")).needsBackups());

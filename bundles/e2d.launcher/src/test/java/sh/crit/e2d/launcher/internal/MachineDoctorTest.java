@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
@@ -64,7 +64,7 @@ class MachineDoctorTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     ProcessEnvironment around =
         new ProcessEnvironment(
-            ApplianceLayout.at(home),
+            InstallLayout.at(home),
             dir,
             Map.of(),
             new ByteArrayInputStream(yaml.getBytes(UTF_8)),

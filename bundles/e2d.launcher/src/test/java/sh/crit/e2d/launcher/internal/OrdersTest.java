@@ -21,7 +21,7 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.FakeControlSocket;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChecker;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
@@ -38,7 +38,7 @@ class OrdersTest {
   private int run(String... words) {
     ProcessEnvironment around =
         new ProcessEnvironment(
-            ApplianceLayout.at(CommandHeaders.install(directory.resolve("home"))),
+            InstallLayout.at(CommandHeaders.install(directory.resolve("home"))),
             directory,
             Map.of(),
             InputStream.nullInputStream(),
@@ -54,8 +54,8 @@ class OrdersTest {
   }
 
   @Test
-  void returnsPlanAndExitCodeOfTheAppliance() throws Exception {
-    try (FakeControlSocket appliance =
+  void returnsPlanAndExitCodeOfTheE2d() throws Exception {
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(),
             (request, to) -> {
@@ -74,12 +74,12 @@ class OrdersTest {
                   "command", true, List.of("remove", "n3", "--config", "a.yaml")),
               new FakeControlSocket.Request(
                   "command", false, List.of("remove", "n3", "--confirm", "1f3a9c"))),
-          appliance.requests());
+          e2d.requests());
     }
   }
 
   @Test
-  void detectsWrongUsageWithoutAnAppliance() {
+  void detectsWrongUsageWithoutAnE2d() {
     assertEquals(2, run("remove"));
     assertEquals(2, run("bootstrap", "--confirm", "1"));
     assertEquals(2, run("recover"));
@@ -146,7 +146,7 @@ class OrdersTest {
 
   @Test
   void directoryIsRelativeToTheUsers() throws Exception {
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(),
             (request, to) -> {
@@ -158,7 +158,7 @@ class OrdersTest {
       assertEquals("{}\n", out.toString(StandardCharsets.UTF_8));
       assertEquals("unpacking\n", err.toString(StandardCharsets.UTF_8));
       String place = directory.resolve("new").toString();
-      assertEquals(List.of("restore", "7", "--to", place), appliance.requests().get(0).command());
+      assertEquals(List.of("restore", "7", "--to", place), e2d.requests().get(0).command());
     }
     assertEquals(2, run("restore"));
     assertEquals(3, run("restore", "7"));

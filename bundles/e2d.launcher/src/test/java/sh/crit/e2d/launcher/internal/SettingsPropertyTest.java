@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
-import sh.crit.e2d.launcher.internal.framework.TestAppliance;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
+import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 import sh.crit.e2d.testkit.net.FreePorts;
 
@@ -41,7 +41,7 @@ class SettingsPropertyTest {
   private final Map<String, String> environment =
       Map.of("PATH", System.getProperty("e2d.etcd.dir"));
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-  private ApplianceLayout layout;
+  private InstallLayout layout;
   private Path file;
 
   private record Values(String key, List<String> good, List<String> bad) {}
@@ -50,7 +50,7 @@ class SettingsPropertyTest {
   void prepare() throws IOException {
     // The program switches logging off unless it has been set up, also for the tests that follow.
     LoggerFactory.getILoggerFactory();
-    layout = new TestAppliance(dir.resolve("home")).layout();
+    layout = new TestInstallation(dir.resolve("home")).layout();
     file =
         Files.writeString(
             dir.resolve("e2d.yaml"),

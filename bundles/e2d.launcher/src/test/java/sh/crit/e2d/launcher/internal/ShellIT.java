@@ -20,7 +20,7 @@ import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
-import sh.crit.e2d.launcher.internal.framework.TestAppliance;
+import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 
 /** The real client and the real control socket in a real framework, without a core. */
 class ShellIT {
@@ -36,15 +36,16 @@ class ShellIT {
   void start() throws Exception {
     files = new NodeFiles(directory.resolve("node"));
     Files.createDirectories(files.home());
-    TestAppliance appliance =
-        new TestAppliance(directory.resolve("home")).feature("runtime").feature("shell");
+    TestInstallation nodeService =
+        new TestInstallation(directory.resolve("home")).feature("runtime").feature("shell");
     host =
         new FrameworkHost(
             files.cache(),
-            Map.of("e2d.version", "test", "e2d.home", appliance.layout().home().toString()),
+            Map.of("e2d.version", "test", "e2d.home", nodeService.layout().home().toString()),
             new PluginLoader(List.of(), "static"));
     Assembly assembly =
-        appliance.with(Map.of("sh.crit.e2d.shell", Map.of("dataDir", files.dataDir().toString())));
+        nodeService.with(
+            Map.of("sh.crit.e2d.shell", Map.of("dataDir", files.dataDir().toString())));
     host.start(assembly);
     host.startLater(assembly);
     await().atMost(LONG).until(() -> Files.exists(files.controlSocket()));

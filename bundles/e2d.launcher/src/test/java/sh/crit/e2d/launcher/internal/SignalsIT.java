@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.launcher.Main;
 import sh.crit.e2d.launcher.internal.framework.SlowActivator;
-import sh.crit.e2d.launcher.internal.framework.TestAppliance;
+import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 
 /**
  * Sends signals to a real process of the launcher, with a sleeping process in the place of etcd.
@@ -43,7 +43,7 @@ class SignalsIT {
   @BeforeEach
   void unpack() throws Exception {
     home = directory.resolve("home");
-    new TestAppliance(home).feature("runtime").activated("slow", SlowActivator.class);
+    new TestInstallation(home).feature("runtime").activated("slow", SlowActivator.class);
     files = new NodeFiles(directory.resolve("node"));
     Files.createDirectories(files.logs());
     Files.writeString(config(), "dataDir: " + files.dataDir() + "\nhost: 127.0.0.1\n");
@@ -62,28 +62,28 @@ class SignalsIT {
   @ValueSource(
       strings = {"node/e2d/appliance.pid", "node/e2d/cache", "home/start.reached", "is up"})
   void theFirstOneStopsAtWhateverMomentItComes(String moment) throws Exception {
-    Process appliance = run();
-    reach(appliance, moment);
-    appliance.destroy();
-    assertTrue(appliance.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
+    Process e2d = run();
+    reach(e2d, moment);
+    e2d.destroy();
+    assertTrue(e2d.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
     // Before there is a handler, the default one ends the process, which has started nothing
     // yet.
-    if (appliance.exitValue() != 143) {
-      assertEquals(0, appliance.exitValue(), log());
+    if (e2d.exitValue() != 143) {
+      assertEquals(0, e2d.exitValue(), log());
       assertTrue(etcd.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "etcd runs on: " + log());
     }
-    assertTrue(appliance.exitValue() == 0 || moment.endsWith("appliance.pid"), log());
+    assertTrue(e2d.exitValue() == 0 || moment.endsWith("appliance.pid"), log());
   }
 
   @Test
   void secondSignalExitsAtOnceAndLeavesEtcd() throws Exception {
     Files.createFile(home.resolve("stop.forbidden"));
-    Process appliance = run();
-    reach(appliance, "is up");
-    appliance.destroy();
-    reach(appliance, "home/stop.reached");
-    signalUntilItEnds(appliance);
-    assertEquals(1, appliance.exitValue());
+    Process e2d = run();
+    reach(e2d, "is up");
+    e2d.destroy();
+    reach(e2d, "home/stop.reached");
+    signalUntilItEnds(e2d);
+    assertEquals(1, e2d.exitValue());
     assertTrue(log().contains("SIGTERM again: not waiting for the bundles to stop"), log());
     assertTrue(log().contains("etcd (process " + etcd.pid() + ") keeps running"), log());
     assertTrue(etcd.isAlive());
@@ -92,50 +92,50 @@ class SignalsIT {
   @Test
   void stopsAStartThatHangs() throws Exception {
     Files.createFile(home.resolve("start.forbidden"));
-    Process appliance = run();
-    reach(appliance, "home/start.reached");
-    appliance.destroy();
+    Process e2d = run();
+    reach(e2d, "home/start.reached");
+    e2d.destroy();
     await().atMost(LONG).until(() -> log().contains("SIGTERM: stopping"));
-    signalUntilItEnds(appliance);
+    signalUntilItEnds(e2d);
     assertTrue(log().contains("SIGTERM again: not waiting for"), log());
     assertTrue(etcd.isAlive());
   }
 
   @Test
   void duplicateSignalCountsOnce() throws Exception {
-    Process appliance = run();
-    reach(appliance, "is up");
-    appliance.destroy();
-    appliance.destroy();
-    assertTrue(appliance.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), log());
+    Process e2d = run();
+    reach(e2d, "is up");
+    e2d.destroy();
+    e2d.destroy();
+    assertTrue(e2d.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), log());
     assertFalse(log().contains("again"), log());
-    assertEquals(0, appliance.exitValue(), log());
+    assertEquals(0, e2d.exitValue(), log());
   }
 
   @Test
-  void detachEndsOnlyTheApplianceAndAsksForARestart() throws Exception {
-    Process appliance = run();
-    reach(appliance, "is up");
+  void detachEndsOnlyTheE2dAndAsksForARestart() throws Exception {
+    Process e2d = run();
+    reach(e2d, "is up");
     String said = new String(detach().readAllBytes(), StandardCharsets.UTF_8);
-    assertTrue(appliance.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
-    assertEquals(75, appliance.exitValue(), log());
+    assertTrue(e2d.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
+    assertEquals(75, e2d.exitValue(), log());
     assertTrue(log().contains("SIGUSR1: stopping e2d; etcd keeps serving"), log());
     assertTrue(etcd.isAlive());
-    assertTrue(said.contains("(process " + appliance.pid() + ") has stopped"), said);
+    assertTrue(said.contains("(process " + e2d.pid() + ") has stopped"), said);
     assertTrue(said.contains("etcd (process " + etcd.pid() + ") keeps serving"), said);
-    assertFalse(Files.exists(files.appliancePid()));
+    assertFalse(Files.exists(files.e2dPid()));
   }
 
   @Test
   void stopAfterADetachStopsEtcdToo() throws Exception {
     Files.createFile(home.resolve("stop.forbidden"));
-    Process appliance = run();
-    reach(appliance, "is up");
+    Process e2d = run();
+    reach(e2d, "is up");
     detach();
-    reach(appliance, "home/stop.reached");
-    appliance.destroy();
+    reach(e2d, "home/stop.reached");
+    e2d.destroy();
     await().atMost(LONG).until(() -> log().contains("SIGTERM: stopping etcd"));
-    assertTrue(appliance.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
+    assertTrue(e2d.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "runs on: " + log());
     assertTrue(etcd.waitFor(LONG.toSeconds(), TimeUnit.SECONDS), "etcd runs on: " + log());
   }
 
@@ -146,27 +146,27 @@ class SignalsIT {
     return command.getInputStream();
   }
 
-  private void signalUntilItEnds(Process appliance) {
+  private void signalUntilItEnds(Process e2d) {
     await()
         .atMost(LONG)
         .pollInterval(Duration.ofMillis(200))
         .until(() -> {
-          appliance.destroy();
-          return !appliance.isAlive();
+          e2d.destroy();
+          return !e2d.isAlive();
         });
   }
 
-  private void reach(Process appliance, String moment) throws IOException {
+  private void reach(Process e2d, String moment) throws IOException {
     await(moment)
         .atMost(LONG)
         .pollInterval(Duration.ofMillis(1))
         .pollDelay(Duration.ZERO)
         .until(() ->
-            !appliance.isAlive()
+            !e2d.isAlive()
                 || (moment.equals("is up")
                     ? log().contains("ms after exec")
                     : Files.exists(directory.resolve(moment))));
-    assertTrue(appliance.isAlive(), "ended before " + moment + ": " + log());
+    assertTrue(e2d.isAlive(), "ended before " + moment + ": " + log());
   }
 
   private Process run() throws IOException {

@@ -16,7 +16,7 @@ import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 import sh.crit.e2d.plugins.internal.deploy.Deployment;
 import sh.crit.e2d.plugins.internal.deploy.ShippedBundles;
 
-/** Describes plugins and the appliance's own bundles for operators. */
+/** Describes plugins and e2d's own bundles for operators. */
 final class PluginReport {
   private static final int MAX_WARNINGS = 20;
 

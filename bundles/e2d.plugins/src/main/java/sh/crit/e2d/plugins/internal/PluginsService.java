@@ -21,8 +21,8 @@ import sh.crit.e2d.plugins.internal.deploy.Deployer;
 import sh.crit.e2d.plugins.internal.deploy.ExitRecord;
 
 /**
- * Runs the reconciler at intervals, on its own thread. The start of the appliance waits for the
- * first run, for a limited time.
+ * Runs the reconciler at intervals, on its own thread. The start of e2d waits for the first run,
+ * for a limited time.
  *
  * <p>It polls, because network mounts deliver no events.
  */
@@ -123,7 +123,7 @@ public final class PluginsService implements AutoCloseable {
     }
   }
 
-  /** The plugins and the appliance's own bundles. Any thread. */
+  /** The plugins and e2d's own bundles. Any thread. */
   public List<PluginView> plugins() {
     return report.views(reconciler.plugins());
   }

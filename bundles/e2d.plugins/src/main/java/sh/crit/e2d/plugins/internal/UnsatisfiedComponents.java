@@ -44,7 +44,7 @@ final class UnsatisfiedComponents {
     List<String> reasons = new ArrayList<>();
     if (reference != null) {
       ServiceComponentRuntime runtime = context.getService(reference);
-      // It may have been unregistered in between, for example when the appliance stops.
+      // It may have been unregistered in between, for example when e2d stops.
       if (runtime != null) {
         runtime
             .getComponentDescriptionDTOs(bundle)

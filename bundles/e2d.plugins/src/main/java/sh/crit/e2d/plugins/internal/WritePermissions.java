@@ -18,7 +18,7 @@ final class WritePermissions {
    * Describes which users could add code there although they cannot change the node itself, and how
    * to prevent it; "" if there are none.
    *
-   * @param home the appliance's directory, whose owner may change everything anyway
+   * @param home e2d's directory, whose owner may change everything anyway
    * @throws IOException if the permissions cannot be read
    */
   static String objection(Path place, Path home) throws IOException {

@@ -224,7 +224,7 @@ class PluginsOSGiTest extends PluginsFixture {
   }
 
   @Test
-  void replacesAndRestoresABundleOfTheAppliance() throws Exception {
+  void replacesAndRestoresABundleOfTheE2d() throws Exception {
     Bundle own = shipped(noting("e2d.gossip", "0.1.0").header("E2D-Discovery-Types", "gossip"));
     drop(noting("e2d.gossip", "0.2.0"), "new.jar");
     reconcile();
@@ -245,7 +245,7 @@ class PluginsOSGiTest extends PluginsFixture {
   }
 
   @Test
-  void undoesABrokenReplacementOfABundleOfTheAppliance() throws Exception {
+  void undoesABrokenReplacementOfABundleOfTheE2d() throws Exception {
     shipped(noting("e2d.gossip", "0.1.0"));
     drop(noting("e2d.gossip", "0.2.0").activator(Failing.class), "new.jar");
     reconcile();

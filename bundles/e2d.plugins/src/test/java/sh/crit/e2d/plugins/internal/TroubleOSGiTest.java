@@ -152,7 +152,7 @@ class TroubleOSGiTest extends PluginsFixture {
     assertView("a.jar", State.REFUSED, "", "a.jar belongs to 54321, who could add any code there");
     assertNull(running("a.b"));
 
-    // The owner of the appliance can change its bundles anyway.
+    // The owner of e2d can change its bundles anyway.
     Files.setAttribute(dir, "unix:uid", 54_321);
     reconcile();
     assertEquals("1.0.0", running("a.b"));

@@ -34,12 +34,12 @@ public final class BundleCommand implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(BundleCommand.class);
 
   private final RecoveryBundles bundles;
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public BundleCommand(@Reference RecoveryBundles bundles, @Reference ClusterManager appliance) {
+  public BundleCommand(@Reference RecoveryBundles bundles, @Reference ClusterManager nodeService) {
     this.bundles = bundles;
-    this.appliance = appliance;
+    this.nodeService = nodeService;
   }
 
   @Override
@@ -51,7 +51,7 @@ public final class BundleCommand implements Command {
             call.progress());
     try {
       // Each node may keep its backups on its own disk.
-      appliance.newerBackups(made.backup()).forEach(call.progress());
+      nodeService.newerBackups(made.backup()).forEach(call.progress());
     } catch (E2dException e) {
       LOG.debug("the other nodes were not asked for newer backups", e);
     }

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lets through the entries of the appliance's log that e2d has worded. Of those of plugins,
- * libraries and e2db, only the time, the level, the logger and the stack remain.
+ * Lets through the entries of e2d's log that e2d has worded. Of those of plugins, libraries and
+ * e2db, only the time, the level, the logger and the stack remain.
  */
 final class OwnLogFilter {
   private static final Pattern ENTRY =

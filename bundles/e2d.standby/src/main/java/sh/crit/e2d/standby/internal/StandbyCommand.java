@@ -34,17 +34,17 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     timeout = Wait.UNLIMITED,
     ownCluster = true)
 public final class StandbyCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public StandbyCommand(@Reference ClusterManager appliance) {
-    this.appliance = appliance;
+  public StandbyCommand(@Reference ClusterManager nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
     return call.name().equals("follow")
-        ? Operations.give(appliance, Kind.FOLLOW, call.argument(), call)
-        : Operations.give(appliance, Kind.TAKEOVER, call.has("--force") ? "force" : "", call);
+        ? Operations.give(nodeService, Kind.FOLLOW, call.argument(), call)
+        : Operations.give(nodeService, Kind.TAKEOVER, call.has("--force") ? "force" : "", call);
   }
 }

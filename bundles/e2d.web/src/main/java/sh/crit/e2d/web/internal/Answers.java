@@ -82,8 +82,8 @@ final class Answers {
 
   /** The checks include a linearizable read. */
   private Answer health() {
-    Optional<NodeService> appliance = sources.appliance();
-    if (appliance.isEmpty()) {
+    Optional<NodeService> nodeService = sources.nodeService();
+    if (nodeService.isEmpty()) {
       return Answer.json(
           false,
           new HealthChecksView(
@@ -92,7 +92,7 @@ final class Answers {
               "",
               Assessment.NONE));
     }
-    HealthChecksView health = appliance.get().healthChecks();
+    HealthChecksView health = nodeService.get().healthChecks();
     return Answer.json(health.healthy(), health);
   }
 
@@ -102,7 +102,7 @@ final class Answers {
    * because a member that hangs would make the probes of all others time out.
    */
   private Answer ready() {
-    Optional<NodeStatusView> status = sources.appliance().map(NodeService::localStatus);
+    Optional<NodeStatusView> status = sources.nodeService().map(NodeService::localStatus);
     Optional<String> refusal =
         status
             .flatMap(NodeStatusView::ownHealthProblem)

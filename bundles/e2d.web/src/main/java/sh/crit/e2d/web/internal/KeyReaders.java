@@ -48,11 +48,13 @@ final class KeyReaders {
 
   private boolean ask(X509Certificate client) {
     Optional<EtcdUsers> users = sources.users();
-    Optional<NodeService> appliance = sources.appliance();
+    Optional<NodeService> nodeService = sources.nodeService();
     try {
       return users.isPresent()
-          && appliance.isPresent()
-          && users.get().readsAllKeys(appliance.get().localStatus().clientUrl(), client, DEADLINE);
+          && nodeService.isPresent()
+          && users
+              .get()
+              .readsAllKeys(nodeService.get().localStatus().clientUrl(), client, DEADLINE);
     } catch (E2dException e) {
       LOG.debug("the roles of a visitor are unknown: {}", e.getMessage());
       return false;

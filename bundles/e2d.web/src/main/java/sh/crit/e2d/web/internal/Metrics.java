@@ -41,9 +41,9 @@ final class Metrics {
   /** Writes all metrics; returns their media type. */
   String write(OutputStream out) throws IOException {
     MetricsText metrics = new MetricsText();
-    Optional<NodeService> appliance = sources.appliance();
-    metrics.gauge("e2d_core_active", "Whether the e2d core is active", appliance);
-    appliance.ifPresent(core -> node(metrics, core));
+    Optional<NodeService> nodeService = sources.nodeService();
+    metrics.gauge("e2d_core_active", "Whether the e2d core is active", nodeService);
+    nodeService.ifPresent(core -> node(metrics, core));
     Optional<Snapshots> snapshots = sources.snapshots();
     metrics.gauge("e2d_backup_configured", "Whether backups are configured", snapshots);
     snapshots.ifPresent(backups -> backups(metrics, backups.state()));

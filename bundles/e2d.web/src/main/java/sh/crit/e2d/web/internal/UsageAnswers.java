@@ -109,7 +109,7 @@ final class UsageAnswers {
 
   private boolean isUnhealthy() {
     return sources
-        .appliance()
+        .nodeService()
         .map(NodeService::localStatus)
         .flatMap(NodeStatusView::ownHealthProblem)
         .filter(own -> own.cause().impairs())

@@ -47,7 +47,7 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 @Designate(ocd = WebConfig.class)
 public final class WebComponent implements WarningSource, Monitoring, Sources {
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   @Reference(cardinality = OPTIONAL, policyOption = GREEDY)
   volatile Snapshots snapshots;
@@ -103,8 +103,8 @@ public final class WebComponent implements WarningSource, Monitoring, Sources {
   }
 
   @Override
-  public Optional<NodeService> appliance() {
-    return Optional.ofNullable(appliance);
+  public Optional<NodeService> nodeService() {
+    return Optional.ofNullable(nodeService);
   }
 
   @Override

@@ -186,7 +186,7 @@ final class WebService implements Monitoring, AutoCloseable {
           "",
           "alerts have no receiver: set alerts.webhook or alerts.command");
     }
-    Optional<NodeStatusView> status = sources.appliance().map(NodeService::nodeStatus);
+    Optional<NodeStatusView> status = sources.nodeService().map(NodeService::nodeStatus);
     return monitor
         .alerter()
         .test(

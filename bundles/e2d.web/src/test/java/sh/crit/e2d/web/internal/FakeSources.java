@@ -48,7 +48,7 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.Sources;
 
-/** An appliance with three members, one of which does not answer, and one backup. */
+/** An e2d process with three members, one of which does not answer, and one backup. */
 public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public final AtomicInteger healthAsked = new AtomicInteger();
   public final AtomicInteger statusAsked = new AtomicInteger();
@@ -102,7 +102,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   }
 
   @Override
-  public Optional<NodeService> appliance() {
+  public Optional<NodeService> nodeService() {
     return there ? Optional.of(this) : Optional.empty();
   }
 

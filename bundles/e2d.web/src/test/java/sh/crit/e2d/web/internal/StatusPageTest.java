@@ -29,7 +29,7 @@ import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.net.FreePorts;
 
-/** The page in a real browser, with a fake appliance whose names and reasons are markup. */
+/** The page in a real browser, with a fake e2d process whose names and reasons are markup. */
 @Tag("long")
 class StatusPageTest {
   private static final String MARKUP =

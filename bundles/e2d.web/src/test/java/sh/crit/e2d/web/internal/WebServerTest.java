@@ -35,7 +35,7 @@ import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.web.internal.monitor.Monitor;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
-/** Over real HTTP, with a fake appliance. */
+/** Over real HTTP, with a fake e2d process. */
 class WebServerTest {
   private static final Duration NOT_CACHED = Duration.ZERO;
 

@@ -71,7 +71,7 @@ public final class CommandCatalog {
     return new CommandCatalog(declared, true);
   }
 
-  /** Reads what the build has collected from the manifests of an appliance's own jars. */
+  /** Reads what the build has collected from the manifests of an e2d process's own jars. */
   public static List<Declaration> shipped(Path home) throws IOException {
     List<Declaration> found = new ArrayList<>();
     for (String header : Files.readAllLines(home.resolve("lib").resolve("commands"))) {

@@ -23,7 +23,7 @@ public record Request(Mode mode, TerminalInfo terminal, boolean json, List<Strin
 
   /** What to run. */
   public enum Mode {
-    /** One of the appliance's commands. */
+    /** One of e2d's commands. */
     COMMAND("command"),
     /** Lines for Gogo with any commands. */
     LINES("gogo"),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 class CompletionTest {
@@ -31,7 +31,7 @@ class CompletionTest {
         0,
         new Program(
                 new ProcessEnvironment(
-                    ApplianceLayout.at(CommandHeaders.install(home)),
+                    InstallLayout.at(CommandHeaders.install(home)),
                     Path.of("/home/me"),
                     Map.of(),
                     InputStream.nullInputStream(),

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
 class RemoteCommandsTest {
@@ -54,7 +54,7 @@ class RemoteCommandsTest {
   void sendsOnlyWhatTheNodeNeeds(String typed, String sent) throws E2dException {
     ProcessEnvironment around =
         new ProcessEnvironment(
-            ApplianceLayout.at(CommandHeaders.install(home)),
+            InstallLayout.at(CommandHeaders.install(home)),
             Path.of("/home/me"),
             Map.of(),
             InputStream.nullInputStream(),

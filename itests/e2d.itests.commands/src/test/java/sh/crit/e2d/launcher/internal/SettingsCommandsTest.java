@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.shell.internal.control.ControlServer;
 import sh.crit.e2d.spi.command.Call;
@@ -29,7 +29,7 @@ class SettingsCommandsTest {
     Path file = Files.writeString(home.resolve("e2d.yaml"), "dataDir: " + data + "\n");
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream screen = new PrintStream(said, true, StandardCharsets.UTF_8);
-    ApplianceLayout layout = ApplianceLayout.at(CommandHeaders.install(home));
+    InstallLayout layout = InstallLayout.at(CommandHeaders.install(home));
     ProcessEnvironment around =
         new ProcessEnvironment(
             layout, home, Map.of(), InputStream.nullInputStream(), screen, screen, false, false);

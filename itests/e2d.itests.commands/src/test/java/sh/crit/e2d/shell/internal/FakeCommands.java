@@ -65,7 +65,7 @@ public final class FakeCommands implements CommandSource {
   }
 
   @Override
-  public Optional<NodeService> appliance() {
+  public Optional<NodeService> nodeService() {
     return Optional.ofNullable((NodeService) services.get(NodeService.class));
   }
 
@@ -87,7 +87,7 @@ public final class FakeCommands implements CommandSource {
     return type instanceof ParameterizedType optional
         ? Optional.ofNullable(services.get(optional.getActualTypeArguments()[0]))
         : type == ClusterManager.class
-            ? appliance().filter(ClusterManager.class::isInstance).orElse(null)
+            ? nodeService().filter(ClusterManager.class::isInstance).orElse(null)
             : services.get(type);
   }
 }

@@ -47,7 +47,7 @@ class GogoModesTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   @TempDir private Path dataDir;
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   private final FakeSnapshots snapshots = new FakeSnapshots();
   private final FakeCommands ref = new FakeCommands();
   private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
@@ -59,7 +59,7 @@ class GogoModesTest {
 
   @BeforeEach
   void open() throws E2dException {
-    ref.add(NodeService.class, appliance);
+    ref.add(NodeService.class, nodeService);
     ref.add(NodeLog.class, log);
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
@@ -121,10 +121,10 @@ class GogoModesTest {
 
   @Test
   void lineHasAnExitCode() throws IOException {
-    appliance.status = SampleViews.waiting();
+    nodeService.status = SampleViews.waiting();
     assertEquals(1, line(false, "status").exitCode());
     assertEquals(1, line(false, "status -o json").exitCode());
-    appliance.quorum = false;
+    nodeService.quorum = false;
     assertEquals(new Client.Reply(1, "", "e2d: no quorum answers\n"), line(false, "members"));
     Client.Reply unknown = line(false, "no:such");
     assertEquals(2, unknown.exitCode());
@@ -138,20 +138,20 @@ class GogoModesTest {
     Client.Reply refused = line(false, "e2d:shutdown");
     assertEquals(2, refused.exitCode());
     assertTrue(refused.err().contains("shutdown --yes"), refused.err());
-    assertEquals(0, appliance.shutdowns.get());
+    assertEquals(0, nodeService.shutdowns.get());
     assertEquals(0, line(false, "e2d:shutdown --yes").exitCode());
-    assertEquals(1, appliance.shutdowns.get());
+    assertEquals(1, nodeService.shutdowns.get());
   }
 
   @Test
   void aScriptRunsAllLinesAndFailsIfOneFailed() throws IOException {
-    appliance.quorum = false;
+    nodeService.quorum = false;
     for (String failing :
         List.of("members", "members | cat", "members > " + dataDir.resolve("f"))) {
       Client.Reply reply = line(false, failing + "\necho after\n\n");
       assertEquals(List.of(1, "after\n"), List.of(reply.exitCode(), reply.out()), failing);
     }
-    appliance.status = SampleViews.waiting();
+    nodeService.status = SampleViews.waiting();
     assertEquals(1, line(false, "status; echo after").exitCode());
     assertEquals(new Client.Reply(0, "waiting\n", ""), line(false, "(status) state"));
     assertEquals(0, line(false, "try { members } catch { echo caught }").exitCode());
@@ -500,11 +500,11 @@ class GogoModesTest {
     try (Client client = shell()) {
       CompletableFuture<Integer> exit = watch(client);
       awaitShown(PROMPT);
-      appliance.hang = true;
+      nodeService.hang = true;
       client.keys("health\r");
-      assertTrue(appliance.hanging.await(30, TimeUnit.SECONDS));
+      assertTrue(nodeService.hanging.await(30, TimeUnit.SECONDS));
       client.keys("\u0003");
-      assertTrue(appliance.interrupted.await(30, TimeUnit.SECONDS));
+      assertTrue(nodeService.interrupted.await(30, TimeUnit.SECONDS));
       awaitShown(PROMPT);
       client.keys("echo al\"\"ive\r");
       awaitShown("alive\r\n");
@@ -567,12 +567,12 @@ class GogoModesTest {
     try (Client client = shell()) {
       CompletableFuture<Integer> exit = watch(client);
       awaitShown(PROMPT);
-      appliance.hang = true;
+      nodeService.hang = true;
       client.keys("health\r");
-      assertTrue(appliance.hanging.await(30, TimeUnit.SECONDS));
+      assertTrue(nodeService.hanging.await(30, TimeUnit.SECONDS));
       assertFalse(exit.isDone());
     }
-    assertTrue(appliance.interrupted.await(30, TimeUnit.SECONDS));
+    assertTrue(nodeService.interrupted.await(30, TimeUnit.SECONDS));
   }
 
   @Test

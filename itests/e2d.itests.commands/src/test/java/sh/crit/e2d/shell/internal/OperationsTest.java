@@ -31,7 +31,7 @@ import sh.crit.e2d.shell.internal.terminal.RealGogo;
 @Timeout(120)
 class OperationsTest {
   @TempDir private Path dataDir;
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   private final FakeCommands ref = new FakeCommands();
   private NodeFiles files;
   private RealGogo gogo;
@@ -39,7 +39,7 @@ class OperationsTest {
 
   @BeforeEach
   void open() throws E2dException {
-    ref.add(NodeService.class, appliance);
+    ref.add(NodeService.class, nodeService);
     ref.add(Snapshots.class, new FakeSnapshots());
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
@@ -103,16 +103,16 @@ class OperationsTest {
     "restore --at 2026-01-02T03:04:05Z,RESTORE,4@77,''",
     "restore 3 --at 2026-01-02T03:04:05Z,RESTORE,4@77,''",
   })
-  void eachOperationReachesTheApplianceAsItWasTyped(
+  void eachOperationReachesTheE2dAsItWasTyped(
       String typed, Kind kind, String subject, String confirmation) throws IOException {
     List<Operation> one = List.of(Operation.of(kind, subject, confirmation));
     Client.Reply reply = command(words(typed));
     assertEquals(0, reply.exitCode(), reply.err());
-    assertEquals(one, appliance.operations);
-    appliance.operations.clear();
+    assertEquals(one, nodeService.operations);
+    nodeService.operations.clear();
     reply = line("e2d:" + typed);
     assertEquals(0, reply.exitCode(), reply.err());
-    assertEquals(one, appliance.operations);
+    assertEquals(one, nodeService.operations);
     assertTrue(reply.out().startsWith("done: " + words(typed)[0]), reply.out());
   }
 
@@ -129,12 +129,12 @@ class OperationsTest {
     assertEquals(0, command(words(typed)).exitCode());
     assertEquals(0, line("e2d:" + typed).exitCode());
     Operation operation = new Operation(kind, subject, confirmation, true);
-    assertEquals(List.of(operation, operation), appliance.operations);
+    assertEquals(List.of(operation, operation), nodeService.operations);
   }
 
   @Test
   void printsBackupProgressToStandardError() throws IOException {
-    appliance.operationProgress = List.of("backup b1 is stored; reading it back");
+    nodeService.operationProgress = List.of("backup b1 is stored; reading it back");
     Client.Reply reply = command("remove", "beta", "--confirm", "1");
     assertEquals("backup b1 is stored; reading it back\n", reply.err());
     assertTrue(reply.out().startsWith("done: "), reply.out());
@@ -142,7 +142,7 @@ class OperationsTest {
 
   @Test
   void showsAPlanWithItsConfirmation() throws IOException {
-    appliance.operationAnswer = SampleViews.planned("whatever the core calls it");
+    nodeService.operationAnswer = SampleViews.planned("whatever the core calls it");
     String plan =
         """
         not done yet: remove 'my beta', plan 001e05
@@ -171,37 +171,37 @@ class OperationsTest {
         "restore 0x4 --without-backup"
       })
   void theLineThatConfirmsDoesWhatItSays(String typed) throws IOException {
-    appliance.operationAnswer = SampleViews.planned("an order");
+    nodeService.operationAnswer = SampleViews.planned("an order");
     String shown = line(typed).out();
     String confirming = shown.substring(shown.indexOf("to confirm: ") + "to confirm: ".length());
     assertEquals("e2d:" + typed + " --confirm 001e05\n", confirming);
-    appliance.operationAnswer = SampleViews.done("an order");
+    nodeService.operationAnswer = SampleViews.done("an order");
     assertEquals(0, line(confirming).exitCode());
-    Operation planned = appliance.operations.get(0);
+    Operation planned = nodeService.operations.get(0);
     assertEquals(
         new Operation(planned.kind(), planned.subject(), "001e05", planned.withoutBackup()),
-        appliance.operations.get(1));
+        nodeService.operations.get(1));
   }
 
   @Test
   void doesNotEvaluateNames() throws IOException {
-    appliance.operationAnswer = SampleViews.planned("an order");
+    nodeService.operationAnswer = SampleViews.planned("an order");
     String name = "$(e2d:shutdown --yes) it's *";
     String shown = command("remove", name).out();
     String confirming = shown.substring(shown.indexOf("e2d remove")).replace("e2d r", "e2d:r");
-    appliance.operationAnswer = SampleViews.done("an order");
+    nodeService.operationAnswer = SampleViews.done("an order");
     assertEquals(new Client.Reply(0, line(confirming).out(), ""), line(confirming));
-    assertEquals(Operation.of(Kind.REMOVE, name, "001e05"), appliance.operations.get(1));
-    assertEquals(0, appliance.shutdowns.get());
+    assertEquals(Operation.of(Kind.REMOVE, name, "001e05"), nodeService.operations.get(1));
+    assertEquals(0, nodeService.shutdowns.get());
   }
 
   @Test
   void printsJson() throws IOException {
-    appliance.operationAnswer = SampleViews.planned("an order");
+    nodeService.operationAnswer = SampleViews.planned("an order");
     String planned = Json.of(SampleViews.planned("remove beta")) + "\n";
     assertEquals(new Client.Reply(0, planned, ""), command("remove", "beta", "-o", "json"));
     assertEquals(new Client.Reply(0, planned, ""), line("remove beta -o json"));
-    appliance.operationAnswer = SampleViews.done("an order");
+    nodeService.operationAnswer = SampleViews.done("an order");
     assertEquals(
         new Client.Reply(0, Json.of(SampleViews.done("defrag --all")) + "\n", ""),
         command("defrag", "--all", "--output=json"));
@@ -210,7 +210,7 @@ class OperationsTest {
 
   @Test
   void refusalIsOneLine() throws IOException {
-    appliance.operationRefusal =
+    nodeService.operationRefusal =
         new E2dException(
             ErrorCode.PRECONDITION_FAILED,
             "order.remove",
@@ -224,7 +224,7 @@ class OperationsTest {
 
   @Test
   void outdatedConfirmationIsAFailure() throws IOException {
-    appliance.operationAnswer = SampleViews.planned("an order");
+    nodeService.operationAnswer = SampleViews.planned("an order");
     Client.Reply refused =
         new Client.Reply(
             1,
@@ -252,7 +252,7 @@ class OperationsTest {
         "recover --confirm 1",
         "recover --from"
       })
-  void wrongUsageNeverReachesTheAppliance(String typed) throws IOException {
+  void wrongUsageNeverReachesTheE2d(String typed) throws IOException {
     for (Client.Reply reply : List.of(command(words(typed)), line(typed))) {
       assertEquals(2, reply.exitCode(), reply.out());
       assertEquals("", reply.out());
@@ -261,7 +261,7 @@ class OperationsTest {
           reply.err());
       assertEquals(1, reply.err().lines().count());
     }
-    assertEquals(List.of(), appliance.operations);
+    assertEquals(List.of(), nodeService.operations);
   }
 
   @Test
@@ -271,6 +271,6 @@ class OperationsTest {
     assertTrue(
         line("move-leader --help").out().startsWith("usage: e2d:move-leader [FLAGS] [NAME]"));
     assertTrue(line("e2d:help").out().contains("  move-leader     transfers leadership to NAME"));
-    assertEquals(List.of(), appliance.operations);
+    assertEquals(List.of(), nodeService.operations);
   }
 }

@@ -40,7 +40,7 @@ class ShellOSGiTest {
     NodeService.class.getName(), ClusterManager.class.getName()
   };
   @TempDir private Path dir;
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   @RegisterExtension final BundleFramework framework = new BundleFramework();
   private Path socket;
 
@@ -73,7 +73,7 @@ class ShellOSGiTest {
   @Test
   void coreMayAppearAndDisappear() throws Exception {
     assertEquals(1, Client.run(socket, false, "status").exitCode());
-    ServiceRegistration<?> core = framework.context().registerService(NODE, appliance, null);
+    ServiceRegistration<?> core = framework.context().registerService(NODE, nodeService, null);
     Client.Reply status = Client.run(socket, false, "status");
     assertEquals(0, status.exitCode(), status.err());
     core.unregister();
@@ -83,14 +83,14 @@ class ShellOSGiTest {
   /** As after a change of the configuration, when a monitor asks for the status. */
   @Test
   void aCoreThatIsBeingReplacedIsWaitedFor() throws Exception {
-    framework.context().registerService(NODE, appliance, null).unregister();
+    framework.context().registerService(NODE, nodeService, null).unregister();
     try (Client client = new Client(socket)) {
       client.line(false, "status");
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(Duration.ofMinutes(1))
           .until(ShellOSGiTest::aCommandWaits);
-      framework.context().registerService(NODE, appliance, null);
+      framework.context().registerService(NODE, nodeService, null);
 
       assertEquals(0, client.reply().exitCode());
     }
@@ -105,7 +105,7 @@ class ShellOSGiTest {
   @Test
   void backupsMayAppearAndDisappear() throws Exception {
     BundleContext context = framework.context();
-    context.registerService(NODE, appliance, null);
+    context.registerService(NODE, nodeService, null);
     Client.Reply absent =
         new Client.Reply(1, "", "e2d: no backups are configured: set snapshot.file\n");
     assertEquals(absent, Client.run(socket, false, "snapshot", "list"));
@@ -127,7 +127,7 @@ class ShellOSGiTest {
 
   @Test
   void gogoFindsTheCommandsAndItsOwn() throws Exception {
-    framework.context().registerService(NODE, appliance, null);
+    framework.context().registerService(NODE, nodeService, null);
     Client.Reply piped = line("e2d:members | grep alpha");
     assertEquals(0, piped.exitCode(), piped.err());
     assertTrue(piped.out().startsWith("alpha  8e9e05c52164694d"), piped.out());

@@ -33,7 +33,7 @@ import sh.crit.e2d.shell.internal.terminal.RealGogo;
 @Timeout(120)
 class SnapshotCommandsTest {
   @TempDir private Path dataDir;
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   private final FakeSnapshots snapshots = new FakeSnapshots();
   private final FakeCommands services = new FakeCommands();
   private NodeFiles files;
@@ -42,7 +42,7 @@ class SnapshotCommandsTest {
 
   @BeforeEach
   void open() throws E2dException {
-    services.add(NodeService.class, appliance);
+    services.add(NodeService.class, nodeService);
     services.add(Snapshots.class, snapshots);
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(services);
@@ -118,7 +118,7 @@ class SnapshotCommandsTest {
 
   @Test
   void anUnpackedBackupIsNotTakenForTheNewestOfAllNodes() throws IOException {
-    appliance.newerBackups = List.of("n3 has newer backups");
+    nodeService.newerBackups = List.of("n3 has newer backups");
 
     Client.Reply reply = command("restore", "--to", "/new");
 

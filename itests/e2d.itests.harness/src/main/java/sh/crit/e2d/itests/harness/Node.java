@@ -374,7 +374,7 @@ public class Node implements AutoCloseable {
 
   /** Returns its JVM, if one runs. */
   public Optional<ProcessHandle> jvm() {
-    return recorded(files().appliancePid());
+    return recorded(files().e2dPid());
   }
 
   /** Returns its etcd, if one runs. */

@@ -145,8 +145,8 @@ public final class DataDirCheck {
   }
 
   /**
-   * Reports a lack of space for the appliance itself; etcd checks its own needs. If etcd runs, this
-   * is only a warning, because the appliance should manage that etcd nevertheless.
+   * Reports a lack of space for e2d itself; etcd checks its own needs. If etcd runs, this is only a
+   * warning, because e2d should manage that etcd nevertheless.
    */
   public void checkSpace(Path dataDir, ValueOrigin origin, boolean etcdRuns) {
     Path nearest = dataDir;

@@ -19,8 +19,8 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
- * Finds the etcd that would be executed: the configured one, the appliance's own, or the one on
- * PATH. Runs a configured one to get its version, because a wrong path is a common mistake.
+ * Finds the etcd that would be executed: the configured one, e2d's own, or the one on PATH. Runs a
+ * configured one to get its version, because a wrong path is a common mistake.
  */
 public final class EtcdBinaryCheck {
   private static final String NAME = "etcd";

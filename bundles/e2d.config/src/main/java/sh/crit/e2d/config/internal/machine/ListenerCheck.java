@@ -29,16 +29,13 @@ record ListenerCheck(
             ? new ValueOrigin("default", 0, Keys.HOST.fullName())
             : loaded.origin(Keys.HOST));
     // e2d cannot take a port from etcd, because etcd keeps running when e2d is updated.
-    Supplier<Stream<ProcessHandle>> appliance = own.appliance()::stream;
+    Supplier<Stream<ProcessHandle>> e2d = own.e2d()::stream;
     if (!configuration.isCompanion()) {
       etcd(configuration);
-      free(Keys.LISTEN_GOSSIP, configuration.network().gossip(), appliance, true);
+      free(Keys.LISTEN_GOSSIP, configuration.network().gossip(), e2d, true);
     }
-    configuration
-        .get(Keys.LISTEN_WEB)
-        .configured()
-        .ifPresent(at -> web(Keys.LISTEN_WEB, at, appliance));
-    configuration.get(Keys.LISTEN_PAGE).ifPresent(at -> web(Keys.LISTEN_PAGE, at, appliance));
+    configuration.get(Keys.LISTEN_WEB).configured().ifPresent(at -> web(Keys.LISTEN_WEB, at, e2d));
+    configuration.get(Keys.LISTEN_PAGE).ifPresent(at -> web(Keys.LISTEN_PAGE, at, e2d));
     if (occasion instanceof Occasion.Validation || occasion.sets(Keys.INITIAL_PEERS)) {
       addresses.peers(configuration.get(Keys.INITIAL_PEERS), loaded.origin(Keys.INITIAL_PEERS));
     }
@@ -84,6 +81,6 @@ record ListenerCheck(
             .before()
             .filter(old -> old.get(key).equals(loaded.configuration().get(key)))
             .isPresent();
-    return own.appliance().isPresent() && unchanged && !occasion.sets(key);
+    return own.e2d().isPresent() && unchanged && !occasion.sets(key);
   }
 }

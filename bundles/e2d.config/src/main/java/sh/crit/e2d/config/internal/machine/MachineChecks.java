@@ -37,13 +37,13 @@ public record MachineChecks(
         usable ? RecordedProcesses.in(files, origin, problems) : RecordedProcesses.NONE;
     RecordedProcesses own =
         current.equals(files) ? there : RecordedProcesses.in(current, origin, new Problems());
-    if (there.appliance().isPresent() && (starts() || !there.appliance().equals(own.appliance()))) {
+    if (there.e2d().isPresent() && (starts() || !there.e2d().equals(own.e2d()))) {
       // Other problems, such as ports in use, would only follow from this one.
       problems.error(
           ErrorCode.PRECONDITION_FAILED,
           origin,
           "%s is used by another e2d that is already running, pid %s; stop that one first, or write another directory"
-              .formatted(files.dataDir(), there.appliance().get().pid()));
+              .formatted(files.dataDir(), there.e2d().get().pid()));
       return;
     }
     boolean adoptsEtcd = starts() && own.etcd().isPresent();

@@ -25,7 +25,7 @@ public record NodeFilesCheck(LoadResult.Loaded loaded, Occasion occasion, Proble
     owner(files).ifPresent(why -> problems.add(!isValidatedForOwner(files), origin, why));
     // e2d starts with the following problems, and its status reports that etcd does not.
     boolean refused = !(occasion instanceof Occasion.Start);
-    Stream.of(files.home(), files.applianceLock(), files.member(), files.database())
+    Stream.of(files.home(), files.e2dLock(), files.member(), files.database())
         .filter(file -> Files.exists(file) && !Files.isWritable(file))
         .findFirst()
         .ifPresent(file ->

@@ -12,12 +12,12 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /** The running processes that the pid files of a data directory name. */
-record RecordedProcesses(Optional<ProcessHandle> appliance, Optional<ProcessHandle> etcd) {
+record RecordedProcesses(Optional<ProcessHandle> e2d, Optional<ProcessHandle> etcd) {
   static final RecordedProcesses NONE = new RecordedProcesses(Optional.empty(), Optional.empty());
 
   static RecordedProcesses in(NodeFiles files, ValueOrigin dataDir, Problems problems) {
     return new RecordedProcesses(
-        alive(files.appliancePid(), files.applianceLock(), dataDir, problems),
+        alive(files.e2dPid(), files.e2dLock(), dataDir, problems),
         alive(files.etcdPid(), files.database(), dataDir, problems));
   }
 
@@ -26,7 +26,7 @@ record RecordedProcesses(Optional<ProcessHandle> appliance, Optional<ProcessHand
    * script.
    */
   Stream<ProcessHandle> all() {
-    return Stream.concat(appliance.stream(), etcd.stream())
+    return Stream.concat(e2d.stream(), etcd.stream())
         .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()));
   }
 

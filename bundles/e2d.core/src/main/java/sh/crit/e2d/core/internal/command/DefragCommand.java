@@ -30,15 +30,15 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     },
     timeout = Wait.UNLIMITED)
 public final class DefragCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public DefragCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public DefragCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
-    return Operations.give(appliance, Kind.DEFRAG, call.has("--all") ? "all" : "", call);
+    return Operations.give(nodeService, Kind.DEFRAG, call.has("--all") ? "all" : "", call);
   }
 }

@@ -25,17 +25,17 @@ import sh.crit.e2d.spi.command.TextStyle;
     section = Section.STATE,
     ownCluster = true)
 public final class DiscoverCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public DiscoverCommand(@Reference ClusterManager appliance) {
-    this.appliance = appliance;
+  public DiscoverCommand(@Reference ClusterManager nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) {
     return new CommandResult<>(
-        appliance.discover(), DiscoverCommand::text, view -> view.problem().isEmpty());
+        nodeService.discover(), DiscoverCommand::text, view -> view.problem().isEmpty());
   }
 
   public static String text(DiscoveryView view, TextLayout screen) {

@@ -23,17 +23,17 @@ import sh.crit.e2d.spi.command.TextStyle;
     section = Section.STATE,
     flags = "-n, --limit N: maximum number of decisions (10)")
 public final class ExplainCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public ExplainCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public ExplainCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) {
     int limit = Integer.parseInt(call.flag("--limit").orElse("10"));
-    return new CommandResult<>(appliance.explain(limit), ExplainCommand::text);
+    return new CommandResult<>(nodeService.explain(limit), ExplainCommand::text);
   }
 
   public static String text(List<ExplanationView> decisions, TextLayout screen) {

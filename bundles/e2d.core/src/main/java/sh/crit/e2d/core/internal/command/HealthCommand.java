@@ -33,12 +33,12 @@ import sh.crit.e2d.spi.command.TextTable;
     arguments = "[NODE]",
     flags = "--all: checks every member of the cluster")
 public final class HealthCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
   private final Optional<Nodes> nodes;
 
   @Activate
-  public HealthCommand(@Reference NodeService appliance, @Reference Optional<Nodes> nodes) {
-    this.appliance = appliance;
+  public HealthCommand(@Reference NodeService nodeService, @Reference Optional<Nodes> nodes) {
+    this.nodeService = nodeService;
     this.nodes = nodes;
   }
 
@@ -46,9 +46,9 @@ public final class HealthCommand implements Command {
   public CommandResult<?> run(Call call) throws E2dException {
     if (!call.has("--all") && call.argument().isEmpty()) {
       return new CommandResult<>(
-          appliance.healthChecks(), HealthCommand::text, HealthChecksView::healthy);
+          nodeService.healthChecks(), HealthCommand::text, HealthChecksView::healthy);
     }
-    if (!(appliance instanceof ClusterManager)) {
+    if (!(nodeService instanceof ClusterManager)) {
       throw call.refused(CompanionView.REFUSAL + "; it knows no other nodes");
     }
     Nodes others = nodes.orElseThrow(() -> call.refused(OperationCommand.NO_NODES));

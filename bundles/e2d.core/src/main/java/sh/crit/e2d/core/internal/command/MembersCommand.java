@@ -33,17 +33,17 @@ public final class MembersCommand implements Command {
       List.of(
           "NAME", "ID", "ROLE", "STATUS", "REVISION", "DB SIZE", "PEER URL", "CLIENT URL", "ZONE");
 
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public MembersCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public MembersCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
     return new CommandResult<>(
-        appliance.members(),
+        nodeService.members(),
         MembersCommand::text,
         all -> all.stream().noneMatch(each -> isProblem(each.status())));
   }

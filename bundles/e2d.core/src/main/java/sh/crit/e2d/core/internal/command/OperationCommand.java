@@ -113,12 +113,12 @@ public final class OperationCommand implements Command {
   static final String NO_NODES =
       "the other nodes cannot be asked: gossip has not started yet or is stopping; try again soon";
 
-  private final NodeService appliance;
+  private final NodeService nodeService;
   private final Optional<Nodes> nodes;
 
   @Activate
-  public OperationCommand(@Reference ClusterManager appliance, @Reference Optional<Nodes> nodes) {
-    this.appliance = appliance;
+  public OperationCommand(@Reference ClusterManager nodeService, @Reference Optional<Nodes> nodes) {
+    this.nodeService = nodeService;
     this.nodes = nodes;
   }
 
@@ -128,7 +128,7 @@ public final class OperationCommand implements Command {
     String subject =
         call.has("--all") ? "all" : call.flag("--from").orElse(String.join(" ", call.arguments()));
     if (kind != Kind.RESTART || subject.isEmpty()) {
-      return Operations.give(appliance, kind, subject, call);
+      return Operations.give(nodeService, kind, subject, call);
     }
     // A node checks by itself whether its restart is safe.
     Nodes others = nodes.orElseThrow(() -> call.refused(NO_NODES));

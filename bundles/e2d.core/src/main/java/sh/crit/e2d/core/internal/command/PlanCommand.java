@@ -21,16 +21,16 @@ import sh.crit.e2d.spi.command.TextStyle;
     summary = "shows what the node would do next, and why",
     section = Section.STATE)
 public final class PlanCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public PlanCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public PlanCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) {
-    return new CommandResult<>(appliance.plan(), PlanCommand::text);
+    return new CommandResult<>(nodeService.plan(), PlanCommand::text);
   }
 
   public static String text(PlanView plan, TextLayout screen) {

@@ -22,18 +22,18 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
     required = "--yes",
     shellOnly = true)
 public final class ShutdownCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public ShutdownCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public ShutdownCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
   public CommandResult<?> run(Call call) throws E2dException {
-    appliance.shutdown();
+    nodeService.shutdown();
     return new CommandResult<>(
-        new Stopped(appliance instanceof ClusterManager),
+        new Stopped(nodeService instanceof ClusterManager),
         (answer, screen) ->
             (answer.stopped() ? "etcd has stopped; " : "") + "e2d is shutting down");
   }
@@ -41,7 +41,7 @@ public final class ShutdownCommand implements Command {
   /**
    * The answer.
    *
-   * @param stopped whether etcd has stopped; the appliance then stops by itself
+   * @param stopped whether etcd has stopped; e2d then stops by itself
    */
   public record Stopped(boolean stopped) {}
 }

@@ -24,16 +24,16 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 @Component
 @CommandSpec(name = "status", summary = "shows the state of the node", section = Section.STATE)
 public final class StatusCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
   private final Optional<Snapshots> snapshots;
   private final Optional<EtcdProcess> etcd;
 
   @Activate
   public StatusCommand(
-      @Reference NodeService appliance,
+      @Reference NodeService nodeService,
       @Reference Optional<Snapshots> snapshots,
       @Reference Optional<EtcdProcess> etcd) {
-    this.appliance = appliance;
+    this.nodeService = nodeService;
     this.snapshots = snapshots;
     this.etcd = etcd;
   }
@@ -41,7 +41,7 @@ public final class StatusCommand implements Command {
   @Override
   public CommandResult<?> run(Call call) {
     return new CommandResult<>(
-        appliance.nodeStatus(),
+        nodeService.nodeStatus(),
         (view, screen) ->
             StatusText.of(
                 view,

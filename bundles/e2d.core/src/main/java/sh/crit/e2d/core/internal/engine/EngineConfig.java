@@ -61,7 +61,7 @@ public record EngineConfig(
   /**
    * Converts the properties of Config Admin.
    *
-   * @param instance tells this run of the appliance from others
+   * @param instance tells this run of e2d from others
    * @param secured whether gossip is encrypted and authenticated
    */
   public static EngineConfig of(CoreConfig config, String instance, boolean secured) {

@@ -9,7 +9,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  *
  * @param decision the last decision
  * @param seen the observation that it was based on
- * @param atNanos its time on the appliance's monotonic clock
+ * @param atNanos its time on e2d's monotonic clock
  */
 public record EngineState(Decision decision, Observation seen, long atNanos) {
   /** Whether this node is what it should be. */

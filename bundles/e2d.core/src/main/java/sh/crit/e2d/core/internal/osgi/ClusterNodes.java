@@ -34,7 +34,7 @@ public final class ClusterNodes implements Nodes {
   /** A node without a quorum waits for several of its own timeouts, one after the other. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(20);
 
-  private final NodeService appliance;
+  private final NodeService nodeService;
   private final Questions questions;
   private final Supplier<KnownNodes> knownNodes;
   private final RollingRestart restart;
@@ -43,18 +43,20 @@ public final class ClusterNodes implements Nodes {
   /** Starts to answer other nodes. */
   @Activate
   public ClusterNodes(
-      @Reference NodeService appliance, @Reference Gossip gossip, @Reference Questions questions) {
-    this(appliance, gossip, questions, System::nanoTime);
+      @Reference NodeService nodeService,
+      @Reference Gossip gossip,
+      @Reference Questions questions) {
+    this(nodeService, gossip, questions, System::nanoTime);
   }
 
   /**
    * @param clock the clock that dates sightings, in nanoseconds
    */
-  ClusterNodes(NodeService appliance, Gossip gossip, Questions questions, LongSupplier clock) {
-    this.appliance = appliance;
+  ClusterNodes(NodeService nodeService, Gossip gossip, Questions questions, LongSupplier clock) {
+    this.nodeService = nodeService;
     this.questions = questions;
-    this.knownNodes = () -> new KnownNodes(appliance.nodeStatus(), gossip.sightings(), clock);
-    this.restart = new RollingRestart(appliance, questions, knownNodes, this::health);
+    this.knownNodes = () -> new KnownNodes(nodeService.nodeStatus(), gossip.sightings(), clock);
+    this.restart = new RollingRestart(nodeService, questions, knownNodes, this::health);
     this.answering =
         List.of(
             questions.answer(HEALTH, Asker.ANYBODY, question -> ownHealth()),
@@ -70,7 +72,7 @@ public final class ClusterNodes implements Nodes {
 
   /** This node's health in the form sent to others. Later versions may only add fields. */
   String ownHealth() {
-    return Gsons.UNESCAPED.toJson(appliance.healthChecks());
+    return Gsons.UNESCAPED.toJson(nodeService.healthChecks());
   }
 
   /** All nodes check themselves at the same time. */
@@ -90,7 +92,7 @@ public final class ClusterNodes implements Nodes {
   }
 
   private NodeHealthView own() {
-    return NodeHealthView.of(appliance.localStatus().node(), appliance.healthChecks());
+    return NodeHealthView.of(nodeService.localStatus().node(), nodeService.healthChecks());
   }
 
   private CompletableFuture<NodeHealthView> askHealth(KnownNodes.Node node) {

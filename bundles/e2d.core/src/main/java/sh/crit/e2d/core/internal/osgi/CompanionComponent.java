@@ -29,8 +29,8 @@ import sh.crit.e2d.api.service.Appliance;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.files.DiskSpace;
 import sh.crit.e2d.common.time.MaintenanceWindow;
-import sh.crit.e2d.core.internal.companion.CompanionAppliance;
 import sh.crit.e2d.core.internal.companion.CompanionDefrag;
+import sh.crit.e2d.core.internal.companion.CompanionService;
 import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
@@ -80,7 +80,7 @@ public final class CompanionComponent {
   private final Loop looks = new Loop("cluster polling", Loop.BRIEF, LOG::error);
   private final Loop watch = new Loop("the task watchdog", Loop.BRIEF, LOG::error);
   private final Loop maintenance = new Loop("defragmentation", Loop.LASTING, LOG::error);
-  private final CompanionAppliance appliance;
+  private final CompanionService nodeService;
   private Thread maintaining;
   private ServiceRegistration<?> service;
   private String logged = "";
@@ -125,9 +125,9 @@ public final class CompanionComponent {
             InstantSource.system(),
             System::nanoTime,
             OperationWait.REAL);
-    appliance =
-        new CompanionAppliance(
-            new CompanionAppliance.Setup(
+    nodeService =
+        new CompanionService(
+            new CompanionService.Setup(
                 name,
                 List.of(config.endpoints()),
                 new NodeFiles(Path.of(config.dataDir())),
@@ -171,9 +171,9 @@ public final class CompanionComponent {
             "e2d-defrag",
             maintenancePause(),
             CompanionComponent::maintenancePause,
-            appliance::maintain);
+            nodeService::maintain);
     String[] types = {Appliance.class.getName(), NodeService.class.getName()};
-    service = context.registerService(types, appliance, null);
+    service = context.registerService(types, nodeService, null);
   }
 
   private List<WarningSource> warningSources() {
@@ -198,8 +198,8 @@ public final class CompanionComponent {
   }
 
   private void look() {
-    appliance.look();
-    NodeStatusView status = appliance.nodeStatus();
+    nodeService.look();
+    NodeStatusView status = nodeService.nodeStatus();
     missingEtcd = missingEtcd(status.etcdVersion());
     String line =
         status.state() == NodeStatus.RUNNING

@@ -27,7 +27,7 @@ import sh.crit.e2d.core.internal.operation.OperationService;
 import sh.crit.e2d.core.internal.operation.restart.PodSetReader;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
-import sh.crit.e2d.core.internal.service.ApplianceService;
+import sh.crit.e2d.core.internal.service.ClusterManagerService;
 import sh.crit.e2d.core.internal.state.FileOwnerMemory;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
@@ -57,7 +57,7 @@ final class CoreAssembly implements AutoCloseable {
   private final Engine engine;
   private final PodSetReader pods;
   private final OperationService operations;
-  private final ApplianceService appliance;
+  private final ClusterManagerService nodeService;
   private volatile CoreConfig config;
 
   CoreAssembly(CoreServices services, CoreConfig config, List<Path> memory, Runnable end) {
@@ -85,8 +85,8 @@ final class CoreAssembly implements AutoCloseable {
     engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
     pods = new PodSetReader(services.orchestrator(), this::matches, scheduler::nanos);
     operations = new OperationService(parts, engine, standby, services.undeletions(), pods);
-    appliance =
-        new ApplianceService(
+    nodeService =
+        new ClusterManagerService(
             parts,
             engine,
             operations,
@@ -145,9 +145,9 @@ final class CoreAssembly implements AutoCloseable {
         "the restart for new settings",
         Duration.ofSeconds(3),
         LASTING,
-        appliance::followConfiguration);
+        nodeService::followConfiguration);
     scheduler.repeat(
-        "database space maintenance", Duration.ofSeconds(15), LASTING, appliance::lookAfterSpace);
+        "database space maintenance", Duration.ofSeconds(15), LASTING, nodeService::lookAfterSpace);
     scheduler.repeat(
         "CORRUPT alarm handling",
         Duration.ofSeconds(2),
@@ -235,8 +235,8 @@ final class CoreAssembly implements AutoCloseable {
     return providers;
   }
 
-  ApplianceService appliance() {
-    return appliance;
+  ClusterManagerService nodeService() {
+    return nodeService;
   }
 
   /** Ends all work; etcd keeps running. */

@@ -60,7 +60,7 @@ public final class CoreComponent {
   private final CoreAssembly core;
   private final ServiceTracker<NodeAddress, NodeAddress> address;
   private final ServiceRegistration<PlatformCheck> platformCheck;
-  private ServiceRegistration<?> appliance;
+  private ServiceRegistration<?> e2d;
 
   @Reference private volatile List<WarningSource> warnings = List.of();
 
@@ -188,7 +188,7 @@ public final class CoreComponent {
     String[] types = {
       Appliance.class.getName(), NodeService.class.getName(), ClusterManager.class.getName()
     };
-    appliance = context.registerService(types, core.appliance(), null);
+    e2d = context.registerService(types, core.nodeService(), null);
   }
 
   @Modified
@@ -198,7 +198,7 @@ public final class CoreComponent {
 
   @Deactivate
   void deactivate() {
-    appliance.unregister();
+    e2d.unregister();
     platformCheck.unregister();
     core.close();
     address.close();

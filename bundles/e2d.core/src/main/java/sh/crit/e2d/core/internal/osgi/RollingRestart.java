@@ -28,7 +28,7 @@ final class RollingRestart {
   /** The other node gives up when it makes no progress, and the question ends if that node does. */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
-  private final NodeService appliance;
+  private final NodeService nodeService;
   private final Questions questions;
   private final Supplier<KnownNodes> knownNodes;
   private final Supplier<List<NodeHealthView>> health;
@@ -37,11 +37,11 @@ final class RollingRestart {
    * @param health asks all nodes for their current health
    */
   RollingRestart(
-      NodeService appliance,
+      NodeService nodeService,
       Questions questions,
       Supplier<KnownNodes> knownNodes,
       Supplier<List<NodeHealthView>> health) {
-    this.appliance = appliance;
+    this.nodeService = nodeService;
     this.questions = questions;
     this.knownNodes = knownNodes;
     this.health = health;
@@ -54,7 +54,7 @@ final class RollingRestart {
 
   /** Restarts the etcd of this node. */
   List<String> own() throws E2dException {
-    return appliance.operation(new Operation.Restart(Optional.empty()).operation()).effects();
+    return nodeService.operation(new Operation.Restart(Optional.empty()).operation()).effects();
   }
 
   /** The leader restarts last, so that leadership moves only once. */

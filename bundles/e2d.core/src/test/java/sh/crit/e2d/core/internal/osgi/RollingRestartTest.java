@@ -50,8 +50,8 @@ class RollingRestartTest {
     }
   }
 
-  /** An appliance that accepts one operation. */
-  private NodeService appliance() {
+  /** An e2d process that accepts one operation. */
+  private NodeService nodeService() {
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),
@@ -66,7 +66,7 @@ class RollingRestartTest {
 
   private RollingRestart nodes() {
     return new RollingRestart(
-        appliance(),
+        nodeService(),
         new Table(),
         () ->
             new KnownNodes(

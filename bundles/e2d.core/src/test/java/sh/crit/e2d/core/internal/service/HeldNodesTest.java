@@ -78,7 +78,7 @@ class HeldNodesTest {
     reachable(2, LONG_AGO, Optional.of(Stance.ACTIVE));
     assertEquals(List.of(), warnings("e2d on"));
 
-    ApplianceService service = bench.service();
+    ClusterManagerService service = bench.service();
     bench.scheduler.pass(Duration.ofSeconds(20));
     // An earlier version sends no administrative state, and a restart takes a few seconds.
     reachable(3, Duration.ofSeconds(10), Optional.empty());
@@ -127,7 +127,7 @@ class HeldNodesTest {
 
   /** The warnings when etcd has run for a while, and something has changed since the last round. */
   private List<String> laterWarnings(Runnable change) {
-    ApplianceService service = bench.service();
+    ClusterManagerService service = bench.service();
     bench.scheduler.pass(Duration.ofSeconds(20));
     change.run();
     return service.nodeStatus().warnings();

@@ -30,7 +30,7 @@ import sh.crit.e2d.internal.node.HealingCause;
 /** What n1 says about three members whose nodes it does not hear. */
 class UnhealthyMembersTest {
   private final OperationBench bench = new OperationBench();
-  private final ApplianceService service;
+  private final ClusterManagerService service;
 
   UnhealthyMembersTest() {
     bench.onDisk = Observations.intact(false);

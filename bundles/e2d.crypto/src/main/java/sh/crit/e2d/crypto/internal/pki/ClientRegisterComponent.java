@@ -58,7 +58,7 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   private final Loop loop =
       new Loop("the list of client certificates", Duration.ofMinutes(10), LOG::error);
@@ -105,7 +105,7 @@ public final class ClientRegisterComponent implements ClientRegister.SharedList 
 
   @Override
   public boolean write(String json, long revision) throws E2dException {
-    NodeStatusView status = active(appliance).nodeStatus();
+    NodeStatusView status = active(nodeService).nodeStatus();
     if (status.standby().filter(its -> its.role() != StandbyView.Role.PRIMARY).isPresent()) {
       throw ClientRegister.refusal(ErrorCode.REFUSED_FOR_NOW, "only the primary accepts writes");
     } else if (status.state() != NodeStatus.RUNNING) {

@@ -24,7 +24,7 @@ import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
 
-/** The client is closed while calls are in progress, as happens when the appliance stops. */
+/** The client is closed while calls are in progress, as happens when e2d stops. */
 @Timeout(120)
 class ClosedClientTest {
   private static final Duration TIME = Duration.ofSeconds(20);

@@ -101,7 +101,7 @@ class MoveAsideTest {
     move("removed", NOW);
     for (int i = 1; i < 8; i++) {
       newMember("remains " + i);
-      // Earlier appliances used the reason "unborn".
+      // Earlier e2d processes used the reason "unborn".
       move(i < 4 ? "unborn" : "uninitialised", NOW.plusSeconds(i));
     }
 

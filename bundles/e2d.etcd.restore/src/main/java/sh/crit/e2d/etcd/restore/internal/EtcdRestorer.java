@@ -29,8 +29,8 @@ import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
- * The service for restores. The component is immediate, because a killed appliance may have left a
- * temporary etcd running.
+ * The service for restores. The component is immediate, because a killed e2d process may have left
+ * a temporary etcd running.
  */
 @Component(
     service = EtcdRestore.class,
@@ -92,7 +92,7 @@ public final class EtcdRestorer implements EtcdRestore, AutoCloseable {
     return Optional.ofNullable(value).map(String::strip).filter(v -> !v.isEmpty()).map(Path::of);
   }
 
-  /** Ends and removes temporary etcds that earlier appliances have left. */
+  /** Ends and removes temporary etcds that earlier e2d processes have left. */
   void tidy() {
     scratches.tidy();
   }

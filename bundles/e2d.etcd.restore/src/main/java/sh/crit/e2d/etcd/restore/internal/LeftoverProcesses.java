@@ -11,8 +11,8 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.internal.program.ProcessTable;
 
 /**
- * Finds processes that a killed appliance has left behind, by an argument that contains a path that
- * only e2d uses.
+ * Finds processes that a killed e2d process has left behind, by an argument that contains a path
+ * that only e2d uses.
  */
 final class LeftoverProcesses {
   private static final Logger LOGGER = LoggerFactory.getLogger(LeftoverProcesses.class);

@@ -36,7 +36,7 @@ final class RestoreDirectory implements AutoCloseable {
 
   /**
    * Creates a directory, after it has ended and deleted what earlier restores to the same target
-   * left behind: a killed appliance leaves its directory, and perhaps a tool that still writes to
+   * left behind: a killed e2d process leaves its directory, and perhaps a tool that still writes to
    * it.
    *
    * @param into the target; its parent is created if missing

@@ -20,7 +20,7 @@ import sh.crit.e2d.transport.http.EtcdPage;
 
 /**
  * An etcd of one member on loopback that accepts only this process, no other user of the machine.
- * It ends with a Ctrl-C to the appliance, and by {@link #end}.
+ * It ends with a Ctrl-C to e2d, and by {@link #end}.
  */
 final class TemporaryEtcdProcess {
   static final String NAME = "scratch";

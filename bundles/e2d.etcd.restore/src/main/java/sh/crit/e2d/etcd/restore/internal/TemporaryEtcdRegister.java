@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.Permissions;
 
 /**
- * Records for later appliances where temporary etcds were, in one file for each with its work
+ * Records for later e2d processes where temporary etcds were, in one file for each with its work
  * directory. The file is written before anything else is created and deleted after everything else.
  */
 final class TemporaryEtcdRegister {
@@ -49,9 +49,9 @@ final class TemporaryEtcdRegister {
   }
 
   /**
-   * Removes what earlier appliances have left. What cannot be removed stays in the register.
+   * Removes what earlier e2d processes have left. What cannot be removed stays in the register.
    *
-   * @param inUse entries of temporary etcds of this appliance
+   * @param inUse entries of temporary etcds of this e2d process
    */
   void tidy(Set<Path> inUse) {
     try {
@@ -72,7 +72,7 @@ final class TemporaryEtcdRegister {
   private void remove(Path entry) {
     try {
       String text = Files.readString(entry, StandardCharsets.UTF_8);
-      // The appliance was killed between creating and writing the file, so nothing else exists.
+      // e2d was killed between creating and writing the file, so nothing else exists.
       if (!text.isEmpty()) {
         new TemporaryFiles(Path.of(text)).remove();
         LOGGER.atInfo().addKeyValue("directory", text).log("removed a temporary etcd left behind");

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
 
-/** Runs temporary etcds, and ends those that an earlier appliance has left. */
+/** Runs temporary etcds, and ends those that an earlier e2d process has left. */
 final class TemporaryEtcdRunner implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TemporaryEtcdRunner.class);
   private static final String OPERATION = "etcd.scratch";
@@ -28,7 +28,7 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     this.register = register;
   }
 
-  /** Ends and removes what earlier appliances have left. */
+  /** Ends and removes what earlier e2d processes have left. */
   synchronized void tidy() {
     register.tidy(running.keySet());
   }
@@ -88,12 +88,14 @@ final class TemporaryEtcdRunner implements AutoCloseable {
     }
   }
 
-  /** Registers the directory first, so that a later appliance finds everything that is created. */
+  /**
+   * Registers the directory first, so that a later e2d process finds everything that is created.
+   */
   private synchronized TemporaryEtcdHandle enter(TemporaryFiles files) throws IOException {
     tidy();
     boolean inUse = running.values().stream().anyMatch(handle -> handle.files().equals(files));
     if (!inUse) {
-      // An appliance whose register was lost has left it.
+      // An e2d process whose register was lost has left it.
       files.remove();
     }
     Path entry = register.enter(files.workDir());

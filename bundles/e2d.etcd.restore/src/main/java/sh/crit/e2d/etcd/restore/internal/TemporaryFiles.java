@@ -83,7 +83,7 @@ record TemporaryFiles(Path workDir) {
         .flatMap(ProcessRecord::find)
         .filter(handle -> ProcessTable.sees(handle, workDir))
         .ifPresent(ProcessHandle::destroyForcibly);
-    // This also finds a process whose appliance died before it had written the record.
+    // This also finds a process whose e2d process died before it had written the record.
     LeftoverProcesses.end(RestoreTool.dataDirArgument(data()), data());
     RestoreDirectory.tidy(data());
     // The marker is deleted last, so that an interrupted removal can be finished later.

@@ -25,8 +25,8 @@
  *
  * <p><b>A temporary etcd</b> ({@link TemporaryEtcdRunner}) serves the decrypted content of a backup
  * on loopback, which every user of the machine can reach. So it requires a certificate that only
- * this appliance has. The certificate names the user {@code root}, for databases with etcd's
+ * this e2d process has. The certificate names the user {@code root}, for databases with etcd's
  * authentication enabled. Closing it deletes everything. {@link TemporaryEtcdRegister} finds what a
- * killed appliance left, and ends it at the next start.
+ * killed e2d process left, and ends it at the next start.
  */
 package sh.crit.e2d.etcd.restore.internal;

@@ -201,7 +201,7 @@ class RefusedRestoreTest {
   }
 
   @Test
-  void cleansUpOnlyAfterAKilledAppliance() throws Exception {
+  void cleansUpOnlyAfterAKilledE2d() throws Exception {
     Path left = work().resolve("into.e2d-restoring-0123456789abcdef");
     Files.createDirectories(left.resolve("data/member/snap"));
     Files.writeString(left.resolve("data/member/snap/db"), "half");

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.TemporaryEtcd;
 
-/** An appliance that is killed while its temporary etcd runs. */
+/** An e2d process that is killed while its temporary etcd runs. */
 public final class TemporaryEtcdOwner {
   static final String READY = "scratch-is-ready";
 

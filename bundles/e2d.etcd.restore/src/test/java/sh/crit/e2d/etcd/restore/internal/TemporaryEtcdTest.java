@@ -217,7 +217,7 @@ class TemporaryEtcdTest {
   }
 
   @Test
-  void theNextStartCleansUpAfterAKilledAppliance() throws Exception {
+  void theNextStartCleansUpAfterAKilledE2d() throws Exception {
     leaveBehind();
     assertEquals(1, running().size());
 
@@ -228,7 +228,7 @@ class TemporaryEtcdTest {
   }
 
   @Test
-  void theNextTemporaryEtcdCleansUpAfterAKilledAppliance() throws Exception {
+  void theNextTemporaryEtcdCleansUpAfterAKilledE2d() throws Exception {
     leaveBehind();
     long before = running().get(0).pid();
     // A leftover process is found in the same place without its record and the register.

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import sh.crit.e2d.common.process.ProcessInfo;
 
 /**
- * An etcd process. If this appliance started it, its exit code is available; one that an earlier
- * appliance started can only be observed.
+ * An etcd process. If this e2d process started it, its exit code is available; one that an earlier
+ * e2d process started can only be observed.
  */
 final class ChildProcess {
   /** A killed process ends at once, unless its disk hangs. */
@@ -39,12 +39,12 @@ final class ChildProcess {
     }
   }
 
-  /** Wraps a process that this appliance started. */
+  /** Wraps a process that this e2d process started. */
   static ChildProcess started(Process process, String memberName) {
     return new ChildProcess(process.toHandle(), Optional.of(process), memberName);
   }
 
-  /** Wraps a process that an earlier appliance, or a person, started. */
+  /** Wraps a process that an earlier e2d process, or a person, started. */
   static ChildProcess found(ProcessHandle handle) {
     String name =
         ProcessInfo.of(handle).commandLine().stream()

@@ -11,7 +11,7 @@ import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
-/** The file from which the next appliance learns which process is the node's etcd. */
+/** The file from which the next e2d process learns which process is the node's etcd. */
 final class EtcdRecord {
   /** More than a record needs, and a whole block. */
   private static final int PROBE_BYTES = 4096;

@@ -110,7 +110,7 @@ final class EtcdStarter {
     return new Started(child, line);
   }
 
-  /** Without a record, commands and the next appliance may not find etcd. */
+  /** Without a record, commands and the next e2d process may not find etcd. */
   private void recordOrEnd(ChildProcess child) throws E2dException {
     try {
       record.write(child.pid());

@@ -65,7 +65,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
    *
    * @param clock monotonic, in nanoseconds
    * @param preparation awaited before each start
-   * @param restart how the next appliance starts etcd
+   * @param restart how the next e2d process starts etcd
    * @throws E2dException STORAGE_UNUSABLE when there is one and its log cannot be read
    */
   EtcdSupervisor(
@@ -264,7 +264,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
 
   /**
    * Stops monitoring etcd, which continues to run. A start in progress is not awaited: its etcd is
-   * recorded for the next appliance and not monitored.
+   * recorded for the next e2d process and not monitored.
    */
   @Override
   public void close() {

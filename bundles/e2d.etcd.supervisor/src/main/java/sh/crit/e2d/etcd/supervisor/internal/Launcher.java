@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.process.DetachedProcess;
 import sh.crit.e2d.common.process.SearchPath;
 
-/** Executes etcd so that it outlives the appliance. */
+/** Executes etcd so that it outlives e2d. */
 final class Launcher {
   private static final Logger LOGGER = LoggerFactory.getLogger(Launcher.class);
 

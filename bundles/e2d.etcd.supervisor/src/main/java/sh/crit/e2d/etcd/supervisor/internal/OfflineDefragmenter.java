@@ -31,8 +31,8 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * own. Only this class puts the result in the database's place.
  *
  * <p>The tool must not get the member's directory. It releases its lock on the database before it
- * renames the new file. If it outlived the appliance, the next etcd would wait for that lock, and
- * then write to a file that has no name any more.
+ * renames the new file. If it outlived e2d, the next etcd would wait for that lock, and then write
+ * to a file that has no name any more.
  */
 final class OfflineDefragmenter implements Defragmenter {
   private static final Logger LOGGER = LoggerFactory.getLogger(OfflineDefragmenter.class);
@@ -69,7 +69,7 @@ final class OfflineDefragmenter implements Defragmenter {
   }
 
   /**
-   * Removes what a defragmentation has left, also one of an appliance that was killed. Its tool
+   * Removes what a defragmentation has left, also one of an e2d process that was killed. Its tool
    * would keep etcd waiting for the database.
    */
   static void tidy(NodeFiles files) {

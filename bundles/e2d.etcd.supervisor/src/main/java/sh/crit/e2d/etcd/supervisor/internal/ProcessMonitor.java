@@ -191,7 +191,7 @@ final class ProcessMonitor {
             }
           };
       if (replaying) {
-        // An earlier appliance has forwarded these lines; they are only read to explain the end.
+        // An earlier e2d process has forwarded these lines; they are only read to explain the end.
         reading.turn(this::drain);
         replaying = false;
       }
@@ -254,7 +254,7 @@ final class ProcessMonitor {
     }
   }
 
-  /** Forwards a line of etcd's log to the appliance's log. */
+  /** Forwards a line of etcd's log to e2d's log. */
   private void forward(LogLine line) {
     if (line.message().isBlank()) {
       return;
@@ -275,9 +275,7 @@ final class ProcessMonitor {
     event.log(line.message());
   }
 
-  /**
-   * At each start etcd warns that it does not know the directory that the appliance keeps there.
-   */
+  /** At each start etcd warns that it does not know the directory that e2d keeps there. */
   private static boolean isAboutOurDirectory(LogLine line) {
     return line.message().startsWith("found invalid file") && line.field("filename").equals("e2d");
   }

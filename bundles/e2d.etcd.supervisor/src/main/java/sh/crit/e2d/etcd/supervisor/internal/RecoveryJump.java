@@ -61,8 +61,8 @@ record RecoveryJump(NodeFiles files, UpgradeSnapshot snapshots) {
   }
 
   /**
-   * Ends an etcd that a killed appliance has left at the private port, and returns whether it did.
-   * If it were adopted, other members could join it before the jump.
+   * Ends an etcd that a killed e2d process has left at the private port, and returns whether it
+   * did. If it were adopted, other members could join it before the jump.
    */
   static boolean endsLeftover(NodeFiles files, ProcessHandle etcd) {
     if (!Files.exists(files.pendingRecovery())

@@ -23,7 +23,7 @@ import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartRecord;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Tells the next appliance how to start etcd before anything else. */
+/** Tells the next e2d process how to start etcd before anything else. */
 final class RestartFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(RestartFile.class);
   private static final String STATE = "--initial-cluster-state=";
@@ -39,7 +39,7 @@ final class RestartFile {
   private final Supplier<Optional<byte[]>> configuration;
 
   /**
-   * @param home the directory of the appliance
+   * @param home the directory of e2d
    * @param configuration the content of the configuration file, if all of it is in force
    */
   RestartFile(NodeFiles files, Path home, Supplier<Optional<byte[]>> configuration) {

@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * Checks whether etcd has space to write. If the free space is unknown, etcd is started and finds
  * out by itself.
  *
- * <p>On a full disk etcd cannot even log why it ends, so the appliance checks.
+ * <p>On a full disk etcd cannot even log why it ends, so e2d checks.
  *
  * <p>A start needs at least 8 MB, or 72 MB on a node that has no data yet.
  */

@@ -82,7 +82,7 @@ final class UpgradeSnapshot {
 
   /**
    * Runs this etcd as the member that it is, until it has written a snapshot. It is recorded with
-   * its flags, so that an appliance that finds it after a crash knows which etcd it is, and
+   * its flags, so that an e2d process that finds it after a crash knows which etcd it is, and
    * restarts it without them.
    */
   void make(EtcdBinary binary, EtcdLaunch launch)

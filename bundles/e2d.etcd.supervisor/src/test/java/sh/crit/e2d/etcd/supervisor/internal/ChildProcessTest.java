@@ -18,7 +18,7 @@ class ChildProcessTest {
   }
 
   @Test
-  void noticesTheEndOfOneThatAnEarlierApplianceStarted() throws Exception {
+  void noticesTheEndOfOneThatAnEarlierE2dStarted() throws Exception {
     Process shell = new ProcessBuilder("sh", "-c", "sleep 120 >/dev/null 2>&1 & echo $!").start();
     assertNoticed(ProcessHandle.of(Long.parseLong(shell.inputReader().readLine())).orElseThrow());
   }

@@ -164,7 +164,7 @@ class EtcdExitTest {
     return List.of(a, b, c);
   }
 
-  /** Stops a node's etcd through a new supervisor, as another appliance would. */
+  /** Stops a node's etcd through a new supervisor, as another e2d process would. */
   private static void end(TestNode node) throws Exception {
     node.supervisor().stop(TestNode.TIMEOUT);
   }

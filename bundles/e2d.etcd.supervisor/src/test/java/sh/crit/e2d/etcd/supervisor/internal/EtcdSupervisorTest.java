@@ -152,7 +152,7 @@ class EtcdSupervisorTest {
   }
 
   @Test
-  void aNewApplianceAdoptsTheRunningEtcd() throws Exception {
+  void aNewE2dAdoptsTheRunningEtcd() throws Exception {
     EtcdSupervisor old = node.serving();
     long pid = old.state().pid();
     old.close();

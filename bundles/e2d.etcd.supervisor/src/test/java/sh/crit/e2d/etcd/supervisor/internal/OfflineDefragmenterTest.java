@@ -116,7 +116,7 @@ class OfflineDefragmenterTest {
   }
 
   @Test
-  void theNextStartEndsTheToolOfAKilledAppliance() throws Exception {
+  void theNextStartEndsTheToolOfAKilledE2d() throws Exception {
     supervisor.stop(TestNode.TIMEOUT);
     Path link = Files.createDirectories(work.resolve("member/snap")).resolve("db");
     Files.createLink(link, database);

@@ -69,7 +69,7 @@ class RestartFileTest {
   }
 
   @Test
-  void aReplacedProgramIsLeftToTheAppliance() throws Exception {
+  void aReplacedProgramIsLeftToTheE2d() throws Exception {
     node = new TestNode("a", dir.resolve("data"));
     node.binary = Files.copy(EtcdBinaries.provided().etcd(), dir.resolve("etcd"));
     EtcdSupervisor supervisor = node.serving();

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 
-/** The appliance is stopped while it is starting etcd. */
+/** e2d is stopped while it is starting etcd. */
 @Tag("long")
 class StopDuringStartTest {
   @TempDir Path dir;
@@ -130,7 +130,7 @@ class StopDuringStartTest {
   }
 
   @Test
-  void aStoppingApplianceDoesNotStartEtcd() throws Exception {
+  void aStoppingE2dDoesNotStartEtcd() throws Exception {
     node.binary = slowToAnswer();
     EtcdSupervisor supervisor = node.supervisor();
     CompletableFuture<Optional<E2dException>> start = startElsewhere(supervisor);

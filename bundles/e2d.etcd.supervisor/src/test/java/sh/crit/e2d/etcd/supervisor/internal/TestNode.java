@@ -86,7 +86,7 @@ final class TestNode {
             side, pki.caCert.toString(), pki.cert(side).toString(), pki.key(side).toString());
   }
 
-  /** Creates what a new appliance on this node would create. */
+  /** Creates what a new e2d process on this node would create. */
   EtcdSupervisor supervisor() throws E2dException {
     EtcdSupervisor supervisor =
         new EtcdSupervisor(

@@ -41,7 +41,7 @@ public final class BinaryLocator {
    * Asks no etcd yet.
    *
    * @param configured the configured binary, empty to search for one
-   * @param home the directory of the appliance, empty if unknown
+   * @param home the directory of e2d, empty if unknown
    * @param launchRecord has the version of the etcd that ran last, which need not be asked again:
    *     that would delay a restart
    */

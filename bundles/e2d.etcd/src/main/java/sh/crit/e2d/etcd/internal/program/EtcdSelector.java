@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * among those that come with e2d.
  *
  * <p>The order has a file of its own beside the {@link LaunchRecord}: it must survive when the
- * record is deleted together with the data, and older appliances look for it there.
+ * record is deleted together with the data, and older e2d processes look for it there.
  */
 public final class EtcdSelector {
   private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSelector.class);
@@ -133,7 +133,7 @@ public final class EtcdSelector {
 
   /**
    * Selects the etcd to start on existing data, and refuses a version that must not follow the one
-   * that wrote the data. That happens when the last program was replaced while no appliance ran
+   * that wrote the data. That happens when the last program was replaced while no e2d process ran
    * that could keep a copy.
    *
    * @throws E2dException ETCD_MISSING, PRECONDITION_FAILED

@@ -20,7 +20,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  *
  * @param files the node's files
  * @param binary the configured binary, empty to search for one
- * @param home the directory of the appliance, empty if unknown
+ * @param home the directory of e2d, empty if unknown
  * @param listenClient where etcd listens for clients
  * @param listenPeer where it listens for peers
  * @param advertiseClient the advertised client URL
@@ -51,7 +51,7 @@ public record EtcdSettings(
   /**
    * Validates a configuration.
    *
-   * @param home the directory of the appliance, null if unknown
+   * @param home the directory of e2d, null if unknown
    * @throws E2dException BAD_CONFIGURATION naming key and value
    */
   public static EtcdSettings of(EtcdConfig config, String home) throws E2dException {

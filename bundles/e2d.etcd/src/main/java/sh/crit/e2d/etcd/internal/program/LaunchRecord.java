@@ -20,8 +20,8 @@ import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * With what an etcd was started, as far as a restart can change it. One file holds it, for later
- * appliances that find the process running, and for the next start on the same data. Older and
- * newer appliances share the file. Its lines are process, {@code configured}, path, identity and
+ * e2d processes that find the process running, and for the next start on the same data. Older and
+ * newer e2d processes share the file. Its lines are process, {@code configured}, path, identity and
  * version of the binary, {@code trust}, and one for each flag.
  *
  * @param configured the value of {@code etcd.binary}, empty when the binary was searched for
@@ -185,7 +185,7 @@ public record LaunchRecord(
     }
   }
 
-  /** Early appliances recorded only the file's digest. */
+  /** Early e2d processes recorded only the file's digest. */
   private boolean trustsSameFile(LaunchRecord now) {
     return trust.stream().findFirst().equals(now.trust.stream().findFirst());
   }

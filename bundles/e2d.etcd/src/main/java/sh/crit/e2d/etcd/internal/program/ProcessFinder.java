@@ -13,8 +13,8 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 /**
  * Finds the etcd that already runs on our data directory.
  *
- * <p>Usually the record of its start names it. But an appliance may die after it has executed etcd
- * and before it has written the record, and a person may have started etcd by hand. So all
+ * <p>Usually the record of its start names it. But an e2d process may die after it has executed
+ * etcd and before it has written the record, and a person may have started etcd by hand. So all
  * processes of the machine are searched before etcd counts as not running.
  */
 public final class ProcessFinder {

@@ -15,7 +15,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * The certificates for an etcd that only this node may call. They are kept in files, because that
- * etcd outlives the appliance.
+ * etcd outlives e2d.
  */
 public record PrivatePortKeys(Path directory) {
 

@@ -185,7 +185,7 @@ class BinaryLocatorTest {
 
   /** The program that it executes may have another version by now. */
   @Test
-  void aScriptIsAskedAtEachStartOfTheAppliance() throws Exception {
+  void aScriptIsAskedAtEachStartOfTheE2d() throws Exception {
     Path script = script("echo etcd Version: $(cat " + dir + "/v)");
     Files.writeString(dir.resolve("v"), "3.5.1");
     record(script, locate(script).version().text());

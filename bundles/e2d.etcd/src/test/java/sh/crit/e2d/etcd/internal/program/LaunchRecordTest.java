@@ -98,7 +98,7 @@ class LaunchRecordTest {
     assertEquals(plain, Files.readAllLines(file));
   }
 
-  /** Early appliances recorded only the digest of the file. */
+  /** Early e2d processes recorded only the digest of the file. */
   @Test
   void ignoresAnUnchangedCaFile() {
     LaunchRecord early = record("", "one", List.of("x"), TLS);

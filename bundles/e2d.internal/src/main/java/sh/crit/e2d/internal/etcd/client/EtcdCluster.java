@@ -74,7 +74,7 @@ public interface EtcdCluster {
    * Releases the free space in a member's database; the member does not answer meanwhile, and goes
    * on after the deadline. REFUSED_FOR_NOW while a snapshot of it is read here: the member would
    * not answer until its end. A learner refuses this. A leader lets leases run out meanwhile, so
-   * the appliance prefers a {@link Defragmenter}.
+   * e2d prefers a {@link Defragmenter}.
    */
   void defragment(String endpoint, Duration deadline) throws E2dException;
 

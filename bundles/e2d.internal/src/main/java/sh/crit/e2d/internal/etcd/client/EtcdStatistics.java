@@ -13,8 +13,8 @@ import sh.crit.e2d.api.error.E2dException;
  */
 public interface EtcdStatistics {
   /**
-   * The status that a member gave when it was last asked, by anybody in this appliance. Returns at
-   * once, and asks nobody.
+   * The status that a member gave when it was last asked, by anybody in this e2d process. Returns
+   * at once, and asks nobody.
    *
    * @return empty if it gave no answer then, or was never asked
    */

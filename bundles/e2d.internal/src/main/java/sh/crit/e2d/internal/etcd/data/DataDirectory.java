@@ -8,7 +8,7 @@ import sh.crit.e2d.internal.cluster.DataDescriptor;
 /**
  * Reads and moves the local etcd's data directory without using etcd.
  *
- * <p><b>Lifecycle.</b> One per appliance. <b>Threading.</b> Any thread, one caller at a time.
+ * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> Any thread, one caller at a time.
  * <b>Errors.</b> If the directory cannot be read, the descriptor has the state CORRUPT or UNKNOWN;
  * there is no exception. <b>Cancellation.</b> None; the time for reading grows with the log files.
  */

@@ -6,9 +6,9 @@ import sh.crit.e2d.api.error.E2dException;
  * Shrinks the database file of the local member while its etcd is stopped.
  *
  * <p><b>Lifecycle</b> as {@link EtcdProcess}. <b>Threading.</b> Any thread; one {@link #run} at a
- * time. <b>Errors.</b> {@link E2dException}. After a failure, and after the death of the appliance
- * at any moment, the member has either its previous database or the complete new one.
- * <b>Cancellation.</b> By {@link #abandon} or by interrupting the thread.
+ * time. <b>Errors.</b> {@link E2dException}. After a failure, and after the death of e2d at any
+ * moment, the member has either its previous database or the complete new one. <b>Cancellation.</b>
+ * By {@link #abandon} or by interrupting the thread.
  */
 public interface Defragmenter {
   /**

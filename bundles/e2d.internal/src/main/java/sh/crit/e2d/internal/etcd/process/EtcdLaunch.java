@@ -11,8 +11,8 @@ import sh.crit.e2d.internal.cluster.Ballot;
  * @param initialCluster the members of the initial cluster (name and peer URL), this one included;
  *     ignored by etcd if it has data
  * @param token the initial cluster token; ignored by etcd if it has data
- * @param readOnly whether only this appliance may write. etcd then listens on a port that nobody
- *     else can use, and the appliance passes the reads of clients on
+ * @param readOnly whether only this e2d process may write. etcd then listens on a port that nobody
+ *     else can use, and e2d passes the reads of clients on
  * @param clusterVersion for a join, the version of the oldest member; empty if it is unknown
  */
 public record EtcdLaunch(

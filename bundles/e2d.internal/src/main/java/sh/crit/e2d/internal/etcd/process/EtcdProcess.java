@@ -6,10 +6,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 
 /**
- * The local etcd, a child process that outlives the appliance.
+ * The local etcd, a child process that outlives e2d.
  *
  * <p><b>Lifecycle.</b> When the service is registered, it has already adopted the process that an
- * earlier appliance left running for this data directory, if there is one; it checks process id,
+ * earlier e2d process left running for this data directory, if there is one; it checks process id,
  * start time and command. When the service is unregistered, the process keeps running; only {@link
  * #stop} ends it.
  *
@@ -51,7 +51,7 @@ public interface EtcdProcess {
 
   /**
    * Lets the process stand still for a time, and returns when it runs again. It continues also if
-   * the appliance ends meanwhile.
+   * e2d ends meanwhile.
    *
    * @throws E2dException FAILED if that is not possible
    */
@@ -80,7 +80,7 @@ public interface EtcdProcess {
   String version() throws E2dException;
 
   /**
-   * Allows the next appliance to start etcd again before anything else; replaces the last permit.
+   * Allows the next e2d process to start etcd again before anything else; replaces the last permit.
    *
    * @throws E2dException STORAGE_UNUSABLE
    */

@@ -12,7 +12,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.HexId;
 
 /**
- * The file from which the next appliance starts etcd before anything else.
+ * The file from which the next e2d process starts etcd before anything else.
  *
  * @param permit whom to ask before
  * @param conditions what must not have changed, by name
@@ -42,7 +42,7 @@ public record RestartRecord(
    * The files that must not have been exchanged: etcd, and one of e2d. Another version of e2d may
    * have taken orders without ending the permit.
    *
-   * @param home the directory of the appliance
+   * @param home the directory of e2d
    */
   public static List<Path> programs(Path etcd, Path home) {
     return List.of(etcd, home.resolve("lib").resolve("appliance.args"));

@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 /**
  * Creates the data directory of a new cluster from a database, with etcd's own tool.
  *
- * <p><b>Lifecycle.</b> One per appliance. <b>Threading.</b> Any thread, concurrently on different
+ * <p><b>Lifecycle.</b> One per e2d process. <b>Threading.</b> Any thread, concurrently on different
  * directories. <b>Errors.</b> {@link E2dException}: ETCD_MISSING without the tool; SNAPSHOT_DAMAGED
  * if the tool rejects the database; STORAGE_UNUSABLE for the disk; PRECONDITION_FAILED if the
  * target exists; FAILED if the tool fails for another reason. No files are left then.
@@ -38,7 +38,7 @@ public interface EtcdRestore {
    * Starts a temporary etcd with one member on a database, with its own ports on loopback.
    *
    * @param workDir a directory for its files, which is removed at the end; must not exist, be
-   *     empty, or be left from a temporary etcd of an appliance that was killed
+   *     empty, or be left from a temporary etcd of an e2d process that was killed
    */
   TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException;
 

@@ -35,11 +35,11 @@ import sh.crit.e2d.spi.command.CommandSpec.Wait;
     },
     timeout = Wait.UNLIMITED)
 public final class UndeleteCommand implements Command {
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public UndeleteCommand(@Reference NodeService appliance) {
-    this.appliance = appliance;
+  public UndeleteCommand(@Reference NodeService nodeService) {
+    this.nodeService = nodeService;
   }
 
   @Override
@@ -54,6 +54,6 @@ public final class UndeleteCommand implements Command {
             call.value("--at"),
             call.has("--overwrite"),
             call.path(call.value("--file")).map(Path::toString).orElse(""));
-    return Operations.give(appliance, Kind.UNDELETE, keys.operation().subject(), call);
+    return Operations.give(nodeService, Kind.UNDELETE, keys.operation().subject(), call);
   }
 }

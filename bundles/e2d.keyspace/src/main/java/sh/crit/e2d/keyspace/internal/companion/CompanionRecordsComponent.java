@@ -56,7 +56,7 @@ public final class CompanionRecordsComponent {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -105,7 +105,7 @@ public final class CompanionRecordsComponent {
   /** Empty while not even the cluster's ID is known. */
   private Optional<CopyKeeper.Present> present() {
     Optional<NodeStatusView> status =
-        Optional.ofNullable(appliance)
+        Optional.ofNullable(nodeService)
             .map(NodeService::localStatus)
             .filter(it -> !it.clusterId().isEmpty());
     if (status.isEmpty()) {

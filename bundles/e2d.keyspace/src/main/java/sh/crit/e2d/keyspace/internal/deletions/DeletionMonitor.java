@@ -64,7 +64,7 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   private final DatabaseRecords database;
   private final DeletionsFile file;
@@ -108,7 +108,7 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
   }
 
   private boolean isStandby() {
-    return Optional.ofNullable(appliance)
+    return Optional.ofNullable(nodeService)
         .flatMap(node -> node.nodeStatus().standby())
         .filter(part -> part.role() == StandbyView.Role.STANDBY)
         .isPresent();

@@ -38,7 +38,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
       policyOption = ReferencePolicyOption.GREEDY)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   @Reference(
       cardinality = ReferenceCardinality.OPTIONAL,
@@ -85,7 +85,7 @@ public final class PastComponent implements Past, KeyHistory, RecordListener {
   }
 
   private Optional<NodeStatusView> status() {
-    return Optional.ofNullable(appliance).map(NodeService::nodeStatus);
+    return Optional.ofNullable(nodeService).map(NodeService::nodeStatus);
   }
 
   @Override

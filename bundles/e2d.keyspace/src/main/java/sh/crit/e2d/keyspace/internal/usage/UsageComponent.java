@@ -30,7 +30,7 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   private static final Logger LOG = LoggerFactory.getLogger(UsageComponent.class);
 
   @Reference(cardinality = ReferenceCardinality.OPTIONAL)
-  volatile NodeService appliance;
+  volatile NodeService nodeService;
 
   private final WritePace pace = new WritePace(System::nanoTime);
   private final Loop loop = new Loop("the database usage analysis", Loop.LASTING, LOG::error);
@@ -53,7 +53,7 @@ public final class UsageComponent implements KeyUsage, RecordListener, WarningSo
   }
 
   private Optional<SpaceView> space() {
-    return Optional.ofNullable(appliance).flatMap(NodeService::space);
+    return Optional.ofNullable(nodeService).flatMap(NodeService::space);
   }
 
   @Override

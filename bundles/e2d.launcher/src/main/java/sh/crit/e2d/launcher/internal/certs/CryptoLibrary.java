@@ -12,7 +12,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateIssuer;
 import sh.crit.e2d.internal.files.RecoveryFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * Loads the bundles for certificates and recovery bundles as plain libraries, without a framework.
@@ -35,11 +35,11 @@ public final class CryptoLibrary implements AutoCloseable {
    *
    * @throws E2dException if they cannot be read
    */
-  public static CryptoLibrary open(ApplianceLayout layout) throws E2dException {
+  public static CryptoLibrary open(InstallLayout layout) throws E2dException {
     Path bundles = layout.home().resolve("bundles");
     List<URL> jars = new ArrayList<>();
     try {
-      for (Path jar : ApplianceLayout.list(bundles, JARS)) {
+      for (Path jar : InstallLayout.list(bundles, JARS)) {
         jars.add(jar.toUri().toURL());
       }
     } catch (IOException e) {

@@ -3,10 +3,10 @@ package sh.crit.e2d.launcher.internal.client;
 import java.time.Duration;
 
 /**
- * The timeouts of a client. A running appliance accepts a request at once, whatever its etcd does;
- * the answer may depend on the cluster.
+ * The timeouts of a client. A running e2d process accepts a request at once, whatever its etcd
+ * does; the answer may depend on the cluster.
  *
- * @param taken until the appliance has accepted the request
+ * @param taken until e2d has accepted the request
  * @param answered from then on until each further part of the answer, such as a line of progress;
  *     zero for no limit
  */
@@ -14,7 +14,7 @@ public record ClientTimeouts(Duration taken, Duration answered) {
   public static final ClientTimeouts USUAL =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
-  /** For an operation, which may take the appliance up to two minutes, or for a slow store. */
+  /** For an operation, which may take e2d up to two minutes, or for a slow store. */
   public static final ClientTimeouts ORDER =
       new ClientTimeouts(Duration.ofSeconds(10), Duration.ofMinutes(3));
 

@@ -15,7 +15,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Makes the running appliance execute a command. Can be used by any thread; each call has its own
+ * Makes the running e2d process execute a command. Can be used by any thread; each call has its own
  * connection and blocks until the command has ended.
  */
 public final class ControlClient {
@@ -26,8 +26,8 @@ public final class ControlClient {
   private final Call.Editor editor;
 
   /**
-   * Does not connect yet. For programs, which parse the answers and retry by themselves if the
-   * appliance does not listen yet.
+   * Does not connect yet. For programs, which parse the answers and retry by themselves if the e2d
+   * process does not listen yet.
    *
    * @param files of the node to talk to
    */
@@ -66,7 +66,7 @@ public final class ControlClient {
    *
    * @param words its name and its arguments
    * @return the command's exit code
-   * @throws E2dException NOT_RUNNING without an appliance, UNREACHABLE if the connection breaks
+   * @throws E2dException NOT_RUNNING without an e2d process, UNREACHABLE if the connection breaks
    *     before the command has ended; it may have had its effect nevertheless
    */
   public int call(List<String> words, boolean json, OutputStream out, OutputStream err)
@@ -98,7 +98,7 @@ public final class ControlClient {
   }
 
   /**
-   * Makes the appliance stop etcd, without a time limit, and then itself.
+   * Makes e2d stop etcd, without a time limit, and then itself.
    *
    * @throws E2dException as {@link #call}
    */

@@ -23,9 +23,9 @@ import sh.crit.e2d.commands.SocketStreams;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.spi.command.Call;
 
-/** A connection to the running appliance of a data directory. */
+/** A connection to the running e2d process of a data directory. */
 final class ControlConnection implements AutoCloseable {
-  /** The time until the socket of a starting appliance is open, on a busy machine. */
+  /** The time until the socket of a starting e2d process is open, on a busy machine. */
   private static final Duration OPENS = Duration.ofSeconds(10);
 
   private static final int LARGEST_FRAME = 64 * 1024 * 1024;
@@ -47,7 +47,7 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * Like {@link #open}, but gives an appliance that has just been started time to listen, because
+   * Like {@link #open}, but gives an e2d process that has just been started time to listen, because
    * it starts etcd first.
    *
    * @throws E2dException as {@link #open}
@@ -68,9 +68,9 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * Connects. The appliance then has until {@link #taken} to accept the request.
+   * Connects. e2d then has until {@link #taken} to accept the request.
    *
-   * @throws E2dException NOT_RUNNING if there is no appliance, UNREACHABLE if there is one that
+   * @throws E2dException NOT_RUNNING if there is no e2d process, UNREACHABLE if there is one that
    *     does not listen (yet)
    */
   static ControlConnection open(NodeFiles files, Duration timeout) throws E2dException {
@@ -112,8 +112,8 @@ final class ControlConnection implements AutoCloseable {
   }
 
   /**
-   * To be called with each part of the answer. The appliance then has this time for the next one,
-   * or no limit if zero.
+   * To be called with each part of the answer. e2d then has this time for the next one, or no limit
+   * if zero.
    */
   void taken(Duration timeout) {
     taken = true;

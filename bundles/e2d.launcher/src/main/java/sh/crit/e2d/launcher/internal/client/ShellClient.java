@@ -23,8 +23,8 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.spi.command.Call;
 
 /**
- * Connects this terminal to the shell of the running appliance. The terminal only transports bytes;
- * the server handles line editing, completion and history.
+ * Connects this terminal to the shell of the running e2d process. The terminal only transports
+ * bytes; the server handles line editing, completion and history.
  */
 public final class ShellClient {
   private static final Logger LOG = LoggerFactory.getLogger(ShellClient.class);
@@ -39,7 +39,7 @@ public final class ShellClient {
    * Does not connect yet.
    *
    * @param files of the node to talk to
-   * @param timeout how long the appliance may take to open the shell
+   * @param timeout how long e2d may take to open the shell
    */
   public ShellClient(
       NodeFiles files, ClientTimeouts timeout, Call.Editor editor, ShellKeyboard watched) {
@@ -53,7 +53,7 @@ public final class ShellClient {
    * Returns when the shell has ended.
    *
    * @return the shell's exit code
-   * @throws E2dException NOT_RUNNING without an appliance, UNREACHABLE if it disconnects
+   * @throws E2dException NOT_RUNNING without an e2d process, UNREACHABLE if it disconnects
    */
   public int run() throws E2dException {
     try (ControlConnection connection = ControlConnection.openWhenStarted(files, timeout.taken())) {

@@ -10,10 +10,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/**
- * Finds out why no process listens on a control socket: whether the appliance is absent or
- * unreachable.
- */
+/** Finds out why no process listens on a control socket: whether e2d is absent or unreachable. */
 final class SocketDiagnosis {
   private static final Duration JUST_STARTED = Duration.ofSeconds(15);
 
@@ -26,7 +23,7 @@ final class SocketDiagnosis {
   private SocketDiagnosis() {}
 
   /**
-   * NOT_RUNNING if there is no appliance, UNREACHABLE if there is one that does not listen (yet),
+   * NOT_RUNNING if there is no e2d process, UNREACHABLE if there is one that does not listen (yet),
    * or whose files were deleted.
    *
    * @throws E2dException if that cannot be determined
@@ -45,11 +42,11 @@ final class SocketDiagnosis {
               + files.logs(),
           cause);
     }
-    Optional<ProcessHandle> lost = NodeProcesses.appliances(files).stream().findFirst();
+    Optional<ProcessHandle> lost = NodeProcesses.e2dProcesses(files).stream().findFirst();
     return lost.isPresent() ? lost(files, lost.get(), cause) : absent(files, cause);
   }
 
-  private static E2dException lost(NodeFiles files, ProcessHandle appliance, IOException cause) {
+  private static E2dException lost(NodeFiles files, ProcessHandle e2d, IOException cause) {
     String why =
         Files.exists(files.controlSocket())
             ? "does not answer"
@@ -57,7 +54,7 @@ final class SocketDiagnosis {
     return unreachable(
         files,
         "the node in %s runs (process %d) but %s; bin/stop stops it"
-            .formatted(files.dataDir(), appliance.pid(), why),
+            .formatted(files.dataDir(), e2d.pid(), why),
         cause);
   }
 
@@ -88,7 +85,7 @@ final class SocketDiagnosis {
   static E2dException unresponsive(NodeFiles files, boolean taken, IOException cause)
       throws E2dException {
     Optional<ProcessHandle> process =
-        recorded(files).or(() -> NodeProcesses.appliances(files).stream().findFirst());
+        recorded(files).or(() -> NodeProcesses.e2dProcesses(files).stream().findFirst());
     String pid = process.map(handle -> " (process " + handle.pid() + ")").orElse("");
     if (process.map(NodeProcesses::suspended).orElse(false)) {
       String message =
@@ -109,20 +106,20 @@ final class SocketDiagnosis {
         ErrorCode.UNREACHABLE, "client.connect", files.controlSocket().toString(), message, cause);
   }
 
-  /** Whether an appliance was started moments ago and has not opened its socket yet. */
+  /** Whether an e2d process was started moments ago and has not opened its socket yet. */
   static boolean hasJustStarted(NodeFiles files) throws E2dException {
     return recorded(files)
-        .filter(appliance -> !NodeProcesses.suspended(appliance))
-        .flatMap(appliance -> appliance.info().startInstant())
+        .filter(e2d -> !NodeProcesses.suspended(e2d))
+        .flatMap(e2d -> e2d.info().startInstant())
         .filter(start -> start.plus(JUST_STARTED).isAfter(Instant.now()))
         .isPresent();
   }
 
   private static Optional<ProcessHandle> recorded(NodeFiles files) throws E2dException {
     try {
-      return NodeProcesses.recordedAppliance(files);
+      return NodeProcesses.recordedE2d(files);
     } catch (IOException e) {
-      throw NodeProcesses.unreadable("client.connect", files.appliancePid(), e);
+      throw NodeProcesses.unreadable("client.connect", files.e2dPid(), e);
     }
   }
 }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A plugin that comes with the appliance, in {@code plugins/available}. It is known from an index
- * that the build writes, so that a node which does not use it never opens its jar.
+ * A plugin that comes with e2d, in {@code plugins/available}. It is known from an index that the
+ * build writes, so that a node which does not use it never opens its jar.
  *
  * @param jar its file
  * @param sha256 of the file that the build has put there
@@ -29,7 +29,7 @@ public record AvailablePlugin(Path jar, String sha256, List<String> types, List<
    * @return none if there is no index
    * @throws IOException if it cannot be read
    */
-  public static List<AvailablePlugin> of(ApplianceLayout layout) throws IOException {
+  public static List<AvailablePlugin> of(InstallLayout layout) throws IOException {
     Path index = layout.availablePlugins();
     List<AvailablePlugin> all = new ArrayList<>();
     for (String line : Files.exists(index) ? Files.readAllLines(index) : List.<String>of()) {

@@ -9,7 +9,7 @@ import java.util.List;
  * @param name the artifact's name, for messages
  * @param jar its file
  * @param startOrder lower ones start earlier and stop later; at least 1
- * @param optional whether the appliance continues without it if it does not start
+ * @param optional whether e2d continues without it if it does not start
  * @param library whether it only provides classes and is never started
  * @param later whether it starts only after the node's etcd had time to start
  * @param onDemand the needs for which it is started; empty if it always starts

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.commands.Declaration;
 
 /**
- * The configuration values that the bundles of an appliance provide. They are read from the
+ * The configuration values that the bundles of an e2d process provide. They are read from the
  * bundles' manifests before the framework runs, so that a misspelt name is reported as a mistake
  * instead of being waited for.
  */
@@ -49,14 +49,14 @@ public enum BundleOffers {
    *
    * @throws IOException if the bundles cannot be read
    */
-  public Set<String> of(ApplianceLayout layout) throws IOException {
+  public Set<String> of(InstallLayout layout) throws IOException {
     Set<String> names = new TreeSet<>();
     for (Path bundle : jars(layout.home().resolve("bundles"))) {
       names.addAll(namesIn(bundle));
     }
     Set<String> own = names.stream().map(BundleOffers::offered).collect(Collectors.toSet());
     for (Path plugin : pluginJars(layout)) {
-      // A plugin must not change the requirements of the appliance's own types before it is
+      // A plugin must not change the requirements of e2d's own types before it is
       // accepted.
       namesOf(plugin).stream().filter(name -> !own.contains(offered(name))).forEach(names::add);
     }
@@ -84,7 +84,7 @@ public enum BundleOffers {
   }
 
   /** The content of the plugins directory, for a user who misses a plugin. */
-  public static String plugins(ApplianceLayout layout) {
+  public static String plugins(InstallLayout layout) {
     List<String> all = new ArrayList<>();
     try {
       for (Path plugin : jars(layout.plugins())) {
@@ -109,11 +109,11 @@ public enum BundleOffers {
   }
 
   private static List<Path> jars(Path directory) throws IOException {
-    return ApplianceLayout.list(directory, "*.jar");
+    return InstallLayout.list(directory, "*.jar");
   }
 
   /** The commands that the plugins declare. One that cannot be read declares none. */
-  static List<Declaration> commands(ApplianceLayout layout) {
+  static List<Declaration> commands(InstallLayout layout) {
     List<Declaration> all = new ArrayList<>();
     for (Path plugin : pluginJars(layout)) {
       try {
@@ -125,7 +125,7 @@ public enum BundleOffers {
     return all.stream().filter(each -> !each.ofProgram()).toList();
   }
 
-  private static List<Path> pluginJars(ApplianceLayout layout) {
+  private static List<Path> pluginJars(InstallLayout layout) {
     try {
       return jars(layout.plugins());
     } catch (IOException e) {

@@ -19,7 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * Reads the OSGi feature files of an appliance. It uses five keys of a bundle's metadata: {@code
+ * Reads the OSGi feature files of an e2d process. It uses five keys of a bundle's metadata: {@code
  * start-order} (a number), {@code optional} (true: the node serves without it), {@code library}
  * (true: it is never started) and {@code later} (true: it starts after etcd; {@code
  * without-ca-key}: only if the configuration has no {@code caKey}, so that nothing before etcd
@@ -49,7 +49,7 @@ public final class FeatureReader {
   private static final String OWN = "sh.crit.e2d:e2d.feature.";
 
   private final FeatureService service;
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final boolean caKey;
   private final boolean needsBackups;
   private final boolean plugins;
@@ -61,7 +61,7 @@ public final class FeatureReader {
    * @param discoveryType the configuration's {@code discovery.type}
    */
   public FeatureReader(
-      ApplianceLayout layout, boolean caKey, boolean needsBackups, String discoveryType) {
+      InstallLayout layout, boolean caKey, boolean needsBackups, String discoveryType) {
     this.layout = layout;
     this.caKey = caKey;
     this.needsBackups = needsBackups;
@@ -77,9 +77,9 @@ public final class FeatureReader {
    * If the directory cannot be listed, the plugins bundle warns about it; that must not prevent the
    * start.
    */
-  public static boolean mayHavePlugins(ApplianceLayout layout) {
+  public static boolean mayHavePlugins(InstallLayout layout) {
     try {
-      return !ApplianceLayout.list(layout.plugins(), "*.jar").isEmpty();
+      return !InstallLayout.list(layout.plugins(), "*.jar").isEmpty();
     } catch (IOException e) {
       return true;
     }
@@ -166,7 +166,7 @@ public final class FeatureReader {
 
   private List<Path> shared() throws E2dException {
     try {
-      return ApplianceLayout.list(layout.features(), "*.json");
+      return InstallLayout.list(layout.features(), "*.json");
     } catch (IOException e) {
       throw unusable(layout.features(), "cannot be listed: " + e.getMessage(), e);
     }

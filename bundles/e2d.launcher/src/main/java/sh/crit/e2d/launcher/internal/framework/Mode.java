@@ -1,6 +1,6 @@
 package sh.crit.e2d.launcher.internal.framework;
 
-/** What the appliance runs as. Each mode has a feature file of its name in features/modes. */
+/** What e2d runs as. Each mode has a feature file of its name in features/modes. */
 public enum Mode {
   /** Runs its own etcd. */
   NODE,

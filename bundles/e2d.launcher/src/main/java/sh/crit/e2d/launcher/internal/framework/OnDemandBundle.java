@@ -9,8 +9,8 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
- * A bundle of the appliance that is installed, but neither resolved nor started until it is needed.
- * So its offers are known, and a plugin can replace it. Safe for several threads.
+ * A bundle of the e2d process that is installed, but neither resolved nor started until it is
+ * needed. So its offers are known, and a plugin can replace it. Safe for several threads.
  */
 final class OnDemandBundle {
   private final List<String> needs;

@@ -26,7 +26,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.owner.OwnerBookmark;
 import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.spi.storage.ObjectLink;
 
 /**
@@ -47,16 +47,16 @@ public final class ArchiveTraining {
   private static final long BETWEEN_LOOKS_MILLIS = 100;
   private static final HostPort NOBODY = new HostPort("127.0.0.1", 1);
 
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final String version;
 
   /**
    * Starts nothing yet.
    *
-   * @param layout of the appliance
+   * @param layout of e2d
    * @param version of e2d
    */
-  public ArchiveTraining(ApplianceLayout layout, String version) {
+  public ArchiveTraining(InstallLayout layout, String version) {
     this.layout = layout;
     this.version = version;
   }
@@ -78,7 +78,7 @@ public final class ArchiveTraining {
       Thread trainer = new Thread(() -> train(node.files()), "training");
       trainer.start();
       Path plugins = Files.createDirectory(directory.resolve("plugins"));
-      ApplianceLayout withoutPlugins = new ApplianceLayout(layout.home(), plugins);
+      InstallLayout withoutPlugins = new InstallLayout(layout.home(), plugins);
       // The memory of this node is deleted with its directory.
       new NodeRun(withoutPlugins, version, List.of(directory.resolve("memory")), List.of())
           .run(node, choice);

@@ -20,7 +20,7 @@ import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -55,7 +55,7 @@ public final class DataLocation {
   public static DataLocation of(
       Configuration configuration,
       ConfigurationChoice choice,
-      ApplianceLayout layout,
+      InstallLayout layout,
       Map<String, String> environment) {
     List<String> identities = new ArrayList<>();
     Listener peer = configuration.network().peer();
@@ -76,7 +76,7 @@ public final class DataLocation {
    * folder.
    */
   public static List<Path> memoryDirectories(
-      Optional<Path> configuration, ApplianceLayout layout, Map<String, String> environment) {
+      Optional<Path> configuration, InstallLayout layout, Map<String, String> environment) {
     List<Path> all = new ArrayList<>(LastConfiguration.directories(layout, environment));
     if (Files.isDirectory(OF_SERVICE)) {
       all.add(1, OF_SERVICE);

@@ -40,13 +40,13 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 import sh.crit.e2d.transport.tls.PemFile;
 
 /**
- * Starts etcd before the rest of the appliance, which then finds it running. After a power failure
- * clients wait for their database, and not for a framework.
+ * Starts etcd before the rest of e2d, which then finds it running. After a power failure clients
+ * wait for their database, and not for a framework.
  *
  * <p>This needs a {@link RestartRecord} of the last run: it was a healthy member then, and nobody
  * had ordered anything else. {@link EarlyStart} then decides by the other members, the store and
- * discovery. In all other cases the appliance starts etcd, after it has asked discovery and heard
- * the other nodes.
+ * discovery. In all other cases e2d starts etcd, after it has asked discovery and heard the other
+ * nodes.
  *
  * <p>Clients wait for every class that is loaded on this way, so nothing here logs before etcd
  * serves.
@@ -74,8 +74,8 @@ public final class EtcdFirst {
   /**
    * Does nothing yet.
    *
-   * @param home the directory of the appliance
-   * @param choice the configuration of the appliance
+   * @param home the directory of e2d
+   * @param choice the configuration of e2d
    * @param environment the process environment
    * @param network the configured addresses
    * @param hasStore whether a backup store is configured
@@ -112,7 +112,7 @@ public final class EtcdFirst {
         result = "etcd is not started first: the last run has left no record for that";
       }
     } catch (IOException | E2dException | RuntimeException e) {
-      // The appliance reports what is wrong, if it matters to it.
+      // e2d reports what is wrong, if it matters to it.
       String why = e instanceof IOException file ? FileErrors.fileAndReason(file) : e.getMessage();
       result = "etcd could not be started first: " + why;
     }
@@ -128,7 +128,7 @@ public final class EtcdFirst {
   @SuppressWarnings("try") // The lock only has to be held.
   private void start(NodeFiles files, byte[] configuration, Predicate<List<HostPort>> namesOnly)
       throws IOException, E2dException {
-    try (ApplianceLock lock = ApplianceLock.acquire(files)) {
+    try (ProcessLock lock = ProcessLock.acquire(files)) {
       Optional<RestartRecord> record =
           RestartRecord.parse(
               new String(Files.readAllBytes(files.etcdRestart()), StandardCharsets.UTF_8));
@@ -144,7 +144,7 @@ public final class EtcdFirst {
       if (doubt.isEmpty()) {
         run(record.get().commandLine(), files, head);
       } else {
-        // The appliance writes a new record when it has seen that all is well.
+        // e2d writes a new record when it has seen that all is well.
         Files.delete(files.etcdRestart());
         DurableFile.sync(files.home());
         result = "etcd is not started first: " + doubt.get();
@@ -274,7 +274,9 @@ public final class EtcdFirst {
         .findFirst();
   }
 
-  /** etcd writes its log with each change, and an appliance touches the record while etcd runs. */
+  /**
+   * etcd writes its log with each change, and an e2d process touches the record while etcd runs.
+   */
   private static Instant lastSignOfLife(NodeFiles files) throws IOException {
     try (Stream<Path> log = Files.list(files.member().resolve("wal"))) {
       long touched = files.etcdRestart().toFile().lastModified();
@@ -294,7 +296,7 @@ public final class EtcdFirst {
     Optional<ProcessRecord> process = ProcessRecord.of(etcd.pid());
     if (process.isPresent()) {
       process.get().write(files.etcdPid());
-      // The appliance compares its settings with those of the last start, which was the same.
+      // e2d compares its settings with those of the last start, which was the same.
       List<String> launch = new ArrayList<>(Files.readAllLines(files.etcdLaunch()));
       if (!launch.isEmpty()) {
         launch.set(0, process.get().pid() + " " + process.get().started());
@@ -303,7 +305,7 @@ public final class EtcdFirst {
     }
   }
 
-  /** Until the appliance can stop in order: whoever stops it does not want etcd to go on. */
+  /** Until e2d can stop in order: whoever stops it does not want etcd to go on. */
   private static void stopBoth(NodeFiles files) {
     try {
       new OrphanedEtcd(files).stop(FOR_ETCD);

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Explains why an appliance exited before it served. */
+/** Explains why an e2d process exited before it served. */
 final class ExitExplanation {
   private static final String PREFIX = "e2d: ";
   private static final int SUCCESS = 0;

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * Remembers the configuration of the last start, so that the next command needs no {@code -c}. It
- * is stored in the appliance's own directory or, if that is not writable (installed by a package,
- * called by a user), in the user's state directory.
+ * is stored in e2d's own directory or, if that is not writable (installed by a package, called by a
+ * user), in the user's state directory.
  */
 public final class LastConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(LastConfiguration.class);
@@ -27,19 +27,19 @@ public final class LastConfiguration {
   /**
    * Reads nothing yet.
    *
-   * @param layout of the appliance
+   * @param layout of e2d
    * @param environment the process environment
    */
-  public LastConfiguration(ApplianceLayout layout, Map<String, String> environment) {
+  public LastConfiguration(InstallLayout layout, Map<String, String> environment) {
     this.places = directories(layout, environment).stream().map(d -> d.resolve(NAME)).toList();
   }
 
   /** Where an installation remembers things between its starts, the preferred place first. */
-  static List<Path> directories(ApplianceLayout layout, Map<String, String> environment) {
+  static List<Path> directories(InstallLayout layout, Map<String, String> environment) {
     String home = environment.getOrDefault("HOME", "/");
     String state = environment.getOrDefault("XDG_STATE_HOME", "");
     Path base = Path.of(state.isEmpty() ? home + "/.local/state" : state);
-    // Two appliances on one machine must not use each other's configuration.
+    // Two e2d processes on one machine must not use each other's configuration.
     String installation =
         UUID.nameUUIDFromBytes(
                 layout.home().toString().getBytes(java.nio.charset.StandardCharsets.UTF_8))

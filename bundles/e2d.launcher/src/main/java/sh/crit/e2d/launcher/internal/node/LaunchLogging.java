@@ -18,7 +18,7 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.runtime.NodeLog;
 import sh.crit.e2d.internal.runtime.RecentLog;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 /**
  * Decides where logs go. Logs from before the configuration is known are dropped; until then the
@@ -32,8 +32,8 @@ public final class LaunchLogging {
 
   private LaunchLogging() {}
 
-  /** What only the appliance needs, so that commands do not load it. */
-  private static final class OfAppliance {
+  /** What only e2d needs, so that commands do not load it. */
+  private static final class OfE2d {
     static final LogQueues QUEUES = new LogQueues(BLOCKED, LaunchLogging::logGap);
     static final LogMemory MEMORY = new LogMemory();
     static final EndedThreads THREADS = new EndedThreads();
@@ -42,7 +42,7 @@ public final class LaunchLogging {
       Runtime.getRuntime().addShutdownHook(new Thread(LaunchLogging::flush, "e2d-log-end"));
     }
 
-    private OfAppliance() {}
+    private OfE2d() {}
   }
 
   private static void logGap(long lines) {
@@ -50,9 +50,9 @@ public final class LaunchLogging {
         .warn("{} lines were dropped because the log was blocked or could not be written", lines);
   }
 
-  /** For the appliance: nobody who prints waits for a reader. Returns the new standard error. */
+  /** For e2d: nobody who prints waits for a reader. Returns the new standard error. */
   public static PrintStream queueStandardStreams() {
-    LogQueues queues = OfAppliance.QUEUES;
+    LogQueues queues = OfE2d.QUEUES;
     System.setOut(queues.printer(new FileOutputStream(FileDescriptor.out), "standard output"));
     System.setErr(queues.printer(new FileOutputStream(FileDescriptor.err), "standard error"));
     return System.err;
@@ -61,16 +61,16 @@ public final class LaunchLogging {
   /** Lines of the log that are blocked or were dropped, and threads that have failed. */
   static List<Notice> notices() {
     return Notice.concat(
-        WarningCode.LOG_BLOCKED.all(OfAppliance.QUEUES.warnings()),
-        WarningCode.TASK_FAILED.all(OfAppliance.THREADS.warnings()));
+        WarningCode.LOG_BLOCKED.all(OfE2d.QUEUES.warnings()),
+        WarningCode.TASK_FAILED.all(OfE2d.THREADS.warnings()));
   }
 
   static RecentLog recent() {
-    return OfAppliance.MEMORY;
+    return OfE2d.MEMORY;
   }
 
   static NodeLog control() {
-    return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), OfAppliance.MEMORY);
+    return new LogbackLog((LoggerContext) LoggerFactory.getILoggerFactory(), OfE2d.MEMORY);
   }
 
   /** Ends the process without its shutdown hooks, but with the last lines of the log. */
@@ -83,7 +83,7 @@ public final class LaunchLogging {
   }
 
   private static void flush() {
-    OfAppliance.QUEUES.flush(LAST_LINES);
+    OfE2d.QUEUES.flush(LAST_LINES);
   }
 
   /** For short commands: their output is their answer, and logging would cost start time. */
@@ -91,7 +91,7 @@ public final class LaunchLogging {
     provider("org.slf4j.helpers.NOP_FallbackServiceProvider");
   }
 
-  /** For the appliance, before any logger is used: no search for a configuration, no output. */
+  /** For e2d, before any logger is used: no search for a configuration, no output. */
   public static void quiet() {
     provider(QuietLogging.class.getName());
   }
@@ -103,25 +103,25 @@ public final class LaunchLogging {
   }
 
   /**
-   * For the appliance, before its framework starts, because the bundles share this instance.
+   * For e2d, before its framework starts, because the bundles share this instance.
    *
    * @param directory of the log files; null for standard output, for service managers
    * @throws E2dException if the user's own configuration cannot be read
    */
-  public static void appliance(ApplianceLayout layout, Path directory) throws E2dException {
+  public static void e2d(InstallLayout layout, Path directory) throws E2dException {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
-    LogbackSetup setup = new LogbackSetup(context, OfAppliance.QUEUES);
+    LogbackSetup setup = new LogbackSetup(context, OfE2d.QUEUES);
     if (Files.isRegularFile(layout.loggingSetup())) {
       ownSetup(context, layout.loggingSetup(), directory);
       setup.queueAppenders();
     } else {
       setup.apply(directory);
     }
-    setup.copyTo(OfAppliance.MEMORY);
+    setup.copyTo(OfE2d.MEMORY);
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    Thread.setDefaultUncaughtExceptionHandler(OfAppliance.THREADS);
+    Thread.setDefaultUncaughtExceptionHandler(OfE2d.THREADS);
     // Whoever has started the process looks for the cause of a failed start on standard error.
     Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> e.printStackTrace());
   }

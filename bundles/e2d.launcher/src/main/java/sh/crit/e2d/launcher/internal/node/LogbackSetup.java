@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Configures the logging of the appliance in Java, because reading XML costs start time.
+ * Configures the logging of e2d in Java, because reading XML costs start time.
  *
  * <p>{@code E2D_LOG_LEVEL} (error, warn, info, debug, trace) is the level of e2d's own loggers.
  */

@@ -11,8 +11,8 @@ import java.util.Map;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
 
@@ -21,7 +21,7 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider.Query;
  * bundle that the framework would use is loaded as a plain library. Clouds take as long to load as
  * the framework, so they are not asked.
  */
-public record NamedPeers(ApplianceLayout layout, String version, Configuration configuration) {
+public record NamedPeers(InstallLayout layout, String version, Configuration configuration) {
   static final Map<String, String> PROVIDERS =
       Map.of(
           "file", "sh.crit.e2d.discovery.file.internal.FileDiscovery",
@@ -50,7 +50,7 @@ public record NamedPeers(ApplianceLayout layout, String version, Configuration c
     return !named.isEmpty() && areAmong(named, known) && areAmong(members, named);
   }
 
-  /** Empty after a failure, which the appliance reports when it asks again. */
+  /** Empty after a failure, which e2d reports when it asks again. */
   @SuppressWarnings("try") // The provider only has to be closed.
   private List<HostPort> ask(String type) {
     Path jar = layout.bundle("e2d.discovery." + type.split("/", 2)[0], version);

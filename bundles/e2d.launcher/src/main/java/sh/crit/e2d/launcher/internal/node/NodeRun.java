@@ -22,15 +22,15 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.NodeLog;
 import sh.crit.e2d.internal.runtime.RecentLog;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 import sh.crit.e2d.launcher.internal.framework.PluginLoader;
 
-/** Runs the appliance in this process, from taking its lock to its end. */
+/** Runs e2d in this process, from taking its lock to its end. */
 public final class NodeRun {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRun.class);
 
@@ -39,7 +39,7 @@ public final class NodeRun {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
 
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final String version;
   private final List<Path> memory;
   private final List<String> unremembered;
@@ -47,13 +47,13 @@ public final class NodeRun {
   /**
    * Starts nothing yet.
    *
-   * @param layout of the appliance
+   * @param layout of e2d
    * @param version of e2d
    * @param memory the directories of the {@link NodeMemory}
    * @param unremembered warnings about what could not be recorded there
    */
   public NodeRun(
-      ApplianceLayout layout, String version, List<Path> memory, List<String> unremembered) {
+      InstallLayout layout, String version, List<Path> memory, List<String> unremembered) {
     this.memory = memory;
     this.unremembered = unremembered;
     this.layout = layout;
@@ -63,14 +63,14 @@ public final class NodeRun {
   /**
    * Runs until it is stopped. The configuration was checked before.
    *
-   * @return whether it was detached: its etcd keeps serving until the next appliance adopts it
-   * @throws E2dException if the appliance cannot start, or etcd did not stop with it
+   * @return whether it was detached: its etcd keeps serving until the next e2d process adopts it
+   * @throws E2dException if e2d cannot start, or etcd did not stop with it
    */
   @SuppressWarnings("try") // The lock only has to be held.
   public boolean run(ConfigurationChecker.Checked node, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
-    try (ApplianceLock lock = ApplianceLock.acquire(files)) {
+    try (ProcessLock lock = ProcessLock.acquire(files)) {
       Mode mode = node.configuration().isCompanion() ? Mode.COMPANION : Mode.NODE;
       String discovery = node.configuration().get(Keys.DISCOVERY_TYPE);
       boolean joins = JoinForecast.isLikely(node.configuration(), files, PROBE_TIMEOUT);
@@ -100,8 +100,8 @@ public final class NodeRun {
       throw new E2dException(
           ErrorCode.STORAGE_UNUSABLE,
           "launcher.unlock",
-          files.appliancePid().toString(),
-          files.appliancePid() + " cannot be deleted: " + e.getMessage(),
+          files.e2dPid().toString(),
+          files.e2dPid() + " cannot be deleted: " + e.getMessage(),
           e);
     }
   }
@@ -134,7 +134,7 @@ public final class NodeRun {
   }
 
   /** A damaged index must not keep a node with data from serving. */
-  static PluginLoader available(ApplianceLayout layout, String discoveryType) {
+  static PluginLoader available(InstallLayout layout, String discoveryType) {
     try {
       return new PluginLoader(AvailablePlugin.of(layout), discoveryType);
     } catch (IOException e) {
@@ -195,7 +195,7 @@ public final class NodeRun {
   }
 
   /** What all bundles may know of the process. */
-  static Map<String, String> properties(ApplianceLayout layout, NodeFiles files, String version) {
+  static Map<String, String> properties(InstallLayout layout, NodeFiles files, String version) {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put("e2d.home", layout.home().toString());
     properties.put("e2d.plugins", layout.plugins().toString());

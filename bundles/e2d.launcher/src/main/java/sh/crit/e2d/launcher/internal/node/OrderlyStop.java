@@ -10,9 +10,9 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
 
 /**
- * Handles SIGTERM: stops etcd first, then the appliance. A service manager kills the process after
- * 90 seconds, so each part gets a share of that time. Every other end of the framework leaves etcd
- * running for the next appliance.
+ * Handles SIGTERM: stops etcd first, then e2d. A service manager kills the process after 90
+ * seconds, so each part gets a share of that time. Every other end of the framework leaves etcd
+ * running for the next e2d process.
  *
  * <p>A second signal ends the process at once; etcd then keeps running.
  */
@@ -61,8 +61,8 @@ final class OrderlyStop {
   }
 
   /**
-   * Starts to end only the appliance and returns at once; etcd keeps serving until the next
-   * appliance adopts it. Has no effect once etcd is being stopped. Called by signal handlers.
+   * Starts to end only e2d and returns at once; etcd keeps serving until the next e2d process
+   * adopts it. Has no effect once etcd is being stopped. Called by signal handlers.
    */
   synchronized void detach(String why) {
     if (requested || detaching) {
@@ -89,12 +89,12 @@ final class OrderlyStop {
     return requested;
   }
 
-  /** Whether the appliance should end, with or without its etcd. */
+  /** Whether e2d should end, with or without its etcd. */
   synchronized boolean ending() {
     return requested || detaching;
   }
 
-  /** Whether only the appliance should end, and no full stop was requested later. */
+  /** Whether only e2d should end, and no full stop was requested later. */
   synchronized boolean detached() {
     return detaching && !requested;
   }
@@ -141,14 +141,14 @@ final class OrderlyStop {
   }
 
   private void stopEtcd() {
-    NodeService appliance = (NodeService) host.service(NodeService.class.getName());
-    if (appliance == null) {
+    NodeService nodeService = (NodeService) host.service(NodeService.class.getName());
+    if (nodeService == null) {
       LOG.info("the core is not active, so etcd is stopped by a signal");
       return;
     }
     awaited = "etcd to stop";
     try {
-      appliance.shutdown();
+      nodeService.shutdown();
     } catch (E2dException e) {
       LOG.error("etcd did not stop gracefully: {}", e.getMessage(), e);
     }

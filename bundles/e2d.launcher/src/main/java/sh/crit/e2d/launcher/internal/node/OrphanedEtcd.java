@@ -14,7 +14,7 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** The etcd of a node whose appliance has ended. etcd keeps running on purpose. */
+/** The etcd of a node whose e2d process has ended. etcd keeps running on purpose. */
 public final class OrphanedEtcd {
   /** After SIGKILL only the kernel can delay the end. */
   private static final Duration KERNEL_TIMEOUT = Duration.ofSeconds(10);

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 
 /**
- * The parts of the appliance's status that matter for a start.
+ * The parts of e2d's status that matter for a start.
  *
  * @param json the whole status
  * @param node its name
@@ -41,7 +41,7 @@ public record Readiness(
     List<String> waitingFor,
     List<String> warnings) {
 
-  /** Asks the appliance. Empty if it does not answer yet. */
+  /** Asks e2d. Empty if it does not answer yet. */
   static Optional<Readiness> ask(ControlClient client) throws E2dException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
@@ -174,7 +174,7 @@ public record Readiness(
         || waitingFor.stream().anyMatch(each -> each.contains(BackupState.TO_ANSWER));
   }
 
-  /** Whether the appliance reads the data directory for the first time. */
+  /** Whether e2d reads the data directory for the first time. */
   boolean readsData() {
     return etcdPid == 0
         && state.equalsIgnoreCase("starting")

@@ -12,10 +12,10 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
 import sh.crit.e2d.launcher.internal.framework.FrameworkHost;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.launcher.internal.framework.Mode;
 
 /**
@@ -29,13 +29,12 @@ public final class StandaloneRun implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long STOP_MILLIS = 15_000;
 
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final NodeFiles files;
   private Optional<FrameworkHost> host = Optional.empty();
 
   /** Creates the directory, which goes when this is closed or the process is told to end. */
-  public StandaloneRun(ApplianceLayout layout, Map<String, String> environment)
-      throws E2dException {
+  public StandaloneRun(InstallLayout layout, Map<String, String> environment) throws E2dException {
     this.layout = layout;
     // An unpacked database may be too large for /tmp, which is often in memory.
     String usual = Files.isWritable(Path.of("/var/tmp")) ? "/var/tmp" : "/tmp";

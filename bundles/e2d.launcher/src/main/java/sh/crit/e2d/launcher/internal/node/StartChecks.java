@@ -17,13 +17,13 @@ public final class StartChecks {
   /**
    * Changes nothing.
    *
-   * @throws E2dException if an appliance already runs there; STORAGE_UNUSABLE if another file is in
-   *     the place of the control socket; BAD_CONFIGURATION if this is root and the directory
+   * @throws E2dException if an e2d process already runs there; STORAGE_UNUSABLE if another file is
+   *     in the place of the control socket; BAD_CONFIGURATION if this is root and the directory
    *     belongs to another user
    */
   public static void require(NodeFiles files) throws E2dException {
-    // This check comes first: an appliance that already runs explains the other problems.
-    ApplianceLock.requireFree(files);
+    // This check comes first: an e2d process that already runs explains the other problems.
+    ProcessLock.requireFree(files);
     requireSocketPath(files);
     requireOwnDirectory(files);
   }

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
  */
 final class StartMonitor {
   /**
-   * How long the appliance may be silent, and how long the start may take after its first answer.
-   * Reading and restoring backups take as long as these are large, so the time begins after them.
+   * How long e2d may be silent, and how long the start may take after its first answer. Reading and
+   * restoring backups take as long as these are large, so the time begins after them.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -92,7 +92,7 @@ final class StartMonitor {
     return Duration.ofNanos(Math.min(nanos, MAX_PAUSE.toNanos()));
   }
 
-  /** Called when the appliance does not answer. */
+  /** Called when e2d does not answer. */
   boolean isUnresponsiveTooLong(String what, long now) {
     if (longer(SLOW, begin, now)) {
       tell(what, now);
@@ -149,7 +149,7 @@ final class StartMonitor {
   private void note(Readiness status, long now) {
     answeredAt = now;
     if (state.isEmpty()) {
-      // On a busy machine the appliance may need long for its first answer.
+      // On a busy machine e2d may need long for its first answer.
       livedAt = now;
       timedSince = now;
     }

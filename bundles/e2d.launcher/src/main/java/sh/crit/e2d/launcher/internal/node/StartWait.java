@@ -104,7 +104,7 @@ public final class StartWait {
   }
 
   /**
-   * The status of an appliance that waits.
+   * The status of an e2d process that waits.
    *
    * @param data what the node's data location waits for
    */

@@ -6,8 +6,8 @@ import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.common.process.ProcessWork;
 
 /**
- * Finds out whether a start is slow because there is much data: the appliance reads the data
- * directory, or etcd loads or receives it. For one start and one thread.
+ * Finds out whether a start is slow because there is much data: e2d reads the data directory, or
+ * etcd loads or receives it. For one start and one thread.
  */
 final class StartWork {
   /** An etcd that ends again and again while it loads makes no progress. */
@@ -21,14 +21,14 @@ final class StartWork {
   /** It also uses less than a tenth of a CPU. */
   private static final long MIN_SHARE = 10;
 
-  private final ProcessHandle appliance;
+  private final ProcessHandle e2d;
   private Optional<ProcessWork> watched = Optional.empty();
   private long watchedPid;
   private long since;
   private int etcds;
 
-  StartWork(ProcessHandle appliance) {
-    this.appliance = appliance;
+  StartWork(ProcessHandle e2d) {
+    this.e2d = e2d;
   }
 
   /**
@@ -41,11 +41,11 @@ final class StartWork {
       return false;
     }
     boolean etcd = status.mayLoad();
-    long pid = etcd ? status.etcdPid() : appliance.pid();
+    long pid = etcd ? status.etcdPid() : e2d.pid();
     if (watched.isEmpty() || watchedPid != pid) {
-      // An etcd that ran before the appliance may be busy with its clients.
+      // An etcd that ran before e2d may be busy with its clients.
       Optional<ProcessHandle> process =
-          ProcessHandle.of(pid).filter(p -> !etcd || p.parent().equals(Optional.of(appliance)));
+          ProcessHandle.of(pid).filter(p -> !etcd || p.parent().equals(Optional.of(e2d)));
       watched = process.map(p -> new ProcessWork(p, ProcessInfo::bytesMoved));
       watchedPid = pid;
       since = now;

@@ -16,13 +16,11 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
-/**
- * Starts the appliance in the background, and waits until it serves or reports what it waits for.
- */
+/** Starts e2d in the background, and waits until it serves or reports what it waits for. */
 public final class Starter {
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
   private final NodeFiles files;
   private final DataLocation location;
   private final Consumer<String> say;
@@ -31,10 +29,10 @@ public final class Starter {
   /**
    * Starts nothing yet.
    *
-   * @param layout of the appliance
+   * @param layout of e2d
    * @param say receives what the start waits for, one line each
    */
-  public Starter(ApplianceLayout layout, ConfigurationChecker.Checked node, Consumer<String> say) {
+  public Starter(InstallLayout layout, ConfigurationChecker.Checked node, Consumer<String> say) {
     this.location = node.location();
     this.layout = layout;
     this.files = node.files();
@@ -42,22 +40,22 @@ public final class Starter {
     this.client = new ControlClient(files);
   }
 
-  /** The status of an appliance that already runs. */
+  /** The status of an e2d process that already runs. */
   public Optional<Readiness> alreadyRunning() throws E2dException {
     return Readiness.ask(client).or(() -> new StartWait(files).status(location::awaited));
   }
 
   /**
-   * Starts the appliance.
+   * Starts e2d.
    *
    * @param late whether its data is not in place yet, so that nothing may be written there
    * @return the state that it reached
-   * @throws E2dException if the appliance exited, with its last output and its exit code
+   * @throws E2dException if e2d exited, with its last output and its exit code
    */
   public Readiness start(ConfigurationChoice choice, boolean late)
       throws E2dException, InterruptedException {
     Process process = launch(choice, late);
-    String appliance = "e2d (process " + process.pid() + ")";
+    String e2d = "e2d (process " + process.pid() + ")";
     StartMonitor watch = new StartMonitor(say, System.nanoTime());
     StartWork work = new StartWork(process.toHandle());
     while (!process.waitFor(watch.pause(System.nanoTime()).toNanos(), TimeUnit.NANOSECONDS)) {
@@ -69,13 +67,13 @@ public final class Starter {
         if (watch.isOver(now.get(), System.nanoTime())) {
           return now.get();
         }
-      } else if (watch.isUnresponsiveTooLong(appliance + " is starting", System.nanoTime())) {
+      } else if (watch.isUnresponsiveTooLong(e2d + " is starting", System.nanoTime())) {
         throw new E2dException(
             ErrorCode.UNREACHABLE,
             "launcher.start",
             files.dataDir().toString(),
             "%s runs but has not answered for %d s; see %s"
-                .formatted(appliance, StartMonitor.TIMEOUT.toSeconds(), files.logs()));
+                .formatted(e2d, StartMonitor.TIMEOUT.toSeconds(), files.logs()));
       }
     }
     if (late) {
@@ -83,7 +81,7 @@ public final class Starter {
           ErrorCode.FAILED,
           "launcher.start",
           files.dataDir().toString(),
-          appliance + " exited with code " + process.exitValue() + "; start it again to see why");
+          e2d + " exited with code " + process.exitValue() + "; start it again to see why");
     }
     throw ended(process.exitValue());
   }
@@ -93,7 +91,7 @@ public final class Starter {
     return files.logs().resolve("boot.log");
   }
 
-  /** Starts the appliance in its own session, so that closing the terminal does not end it. */
+  /** Starts e2d in its own session, so that closing the terminal does not end it. */
   private Process launch(ConfigurationChoice choice, boolean late) throws E2dException {
     List<String> command = new ArrayList<>();
     sessionLeader(System.getenv()).ifPresent(program -> command.add(program.toString()));
@@ -103,7 +101,7 @@ public final class Starter {
     choice.file().ifPresent(file -> command.addAll(List.of("-c", file.toString())));
     try {
       if (!late) {
-        ApplianceLock.createDirectories(files);
+        ProcessLock.createDirectories(files);
         Files.createDirectories(files.logs());
       }
       ProcessBuilder builder = new ProcessBuilder(command);
@@ -124,7 +122,7 @@ public final class Starter {
 
   /**
    * setsid does not fork, because this process is not a group leader, so the process ID stays that
-   * of the appliance. Without setsid the node runs as well, but Ctrl-C in the terminal reaches it.
+   * of e2d. Without setsid the node runs as well, but Ctrl-C in the terminal reaches it.
    */
   private static Optional<Path> sessionLeader(Map<String, String> environment) {
     for (String directory : environment.getOrDefault("PATH", "/usr/bin:/bin").split(":", -1)) {

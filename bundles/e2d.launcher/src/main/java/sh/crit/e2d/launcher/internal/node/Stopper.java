@@ -15,10 +15,10 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
-/** Ends the processes of a node: its etcd and its appliance, or only the appliance. */
+/** Ends the processes of a node: its etcd and its e2d process, or only e2d. */
 public final class Stopper {
-  /** Longer than the 80 seconds after which the appliance itself gives up. */
-  private static final Duration APPLIANCE_TIMEOUT = Duration.ofSeconds(90);
+  /** Longer than the 80 seconds after which e2d itself gives up. */
+  private static final Duration E2D_TIMEOUT = Duration.ofSeconds(90);
 
   private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration FOR_ETCD = Duration.ofSeconds(30);
@@ -35,62 +35,62 @@ public final class Stopper {
   }
 
   /**
-   * Stops etcd, then the appliance, whichever of them runs. Returns when both have ended.
+   * Stops etcd, then e2d, whichever of them runs. Returns when both have ended.
    *
    * @throws E2dException if one of them does not end
    */
   public Stopped stop() throws E2dException, InterruptedException {
-    List<ProcessHandle> appliances = appliances();
+    List<ProcessHandle> e2dProcesses = e2dProcesses();
     Optional<ProcessHandle> etcd = new OrphanedEtcd(files).find();
-    for (ProcessHandle appliance : appliances) {
-      requireAwake(appliance, "stop");
-      askToStop(appliance);
-      requireEnd(appliance, "stop", APPLIANCE_TIMEOUT);
+    for (ProcessHandle e2d : e2dProcesses) {
+      requireAwake(e2d, "stop");
+      askToStop(e2d);
+      requireEnd(e2d, "stop", E2D_TIMEOUT);
     }
     new OrphanedEtcd(files).stop(FOR_ETCD);
-    // Also finds an appliance whose record was lost, by its lock.
-    ApplianceLock.requireFree(files);
+    // Also finds an e2d process whose record was lost, by its lock.
+    ProcessLock.requireFree(files);
     if (etcd.isEmpty()) {
       requireNoneOfOthers();
     }
-    return new Stopped(pid(appliances.stream().findFirst()), pid(etcd));
+    return new Stopped(pid(e2dProcesses.stream().findFirst()), pid(etcd));
   }
 
   /**
-   * Ends the appliance but not its etcd, so that another version of e2d can take over. It uses a
-   * signal instead of the control socket, because that works with every version: one that does not
-   * know the signal ends as well, and leaves etcd running.
+   * Ends e2d but not its etcd, so that another version of e2d can take over. It uses a signal
+   * instead of the control socket, because that works with every version: one that does not know
+   * the signal ends as well, and leaves etcd running.
    *
-   * @return the appliance that has ended, empty if none ran, and the etcd that keeps serving
+   * @return the e2d process that has ended, empty if none ran, and the etcd that keeps serving
    * @throws E2dException if it does not end
    */
   public Stopped detach() throws E2dException, InterruptedException {
-    List<ProcessHandle> appliances = appliances();
-    for (ProcessHandle appliance : appliances) {
-      requireAwake(appliance, "detach");
-      signal(appliance.pid());
-      requireEnd(appliance, "detach", DETACH_TIMEOUT);
+    List<ProcessHandle> e2dProcesses = e2dProcesses();
+    for (ProcessHandle e2d : e2dProcesses) {
+      requireAwake(e2d, "detach");
+      signal(e2d.pid());
+      requireEnd(e2d, "detach", DETACH_TIMEOUT);
     }
-    return new Stopped(pid(appliances.stream().findFirst()), pid(new OrphanedEtcd(files).find()));
+    return new Stopped(pid(e2dProcesses.stream().findFirst()), pid(new OrphanedEtcd(files).find()));
   }
 
   /**
-   * There is at most one appliance, unless files were lost. Finds the recorded process and those
+   * There is at most one e2d process, unless files were lost. Finds the recorded process and those
    * that the record does not know, because their files may be gone or their disk not mounted yet.
    *
    * @throws E2dException if the record cannot be read
    */
-  private List<ProcessHandle> appliances() throws E2dException {
+  private List<ProcessHandle> e2dProcesses() throws E2dException {
     try {
       return Stream.of(
-              NodeProcesses.recordedAppliance(files).stream().toList(),
-              NodeProcesses.appliances(files),
+              NodeProcesses.recordedE2d(files).stream().toList(),
+              NodeProcesses.e2dProcesses(files),
               NodeProcesses.waiting(files))
           .flatMap(List::stream)
           .distinct()
           .toList();
     } catch (IOException e) {
-      throw NodeProcesses.unreadable("launcher.stop", files.appliancePid(), e);
+      throw NodeProcesses.unreadable("launcher.stop", files.e2dPid(), e);
     }
   }
 
@@ -100,25 +100,25 @@ public final class Stopper {
    * @param verb what it should do
    * @throws E2dException if it is suspended, with the way to resume it
    */
-  private static void requireAwake(ProcessHandle appliance, String verb) throws E2dException {
-    if (NodeProcesses.suspended(appliance)) {
+  private static void requireAwake(ProcessHandle e2d, String verb) throws E2dException {
+    if (NodeProcesses.suspended(e2d)) {
       throw failed(
           verb,
-          appliance.pid(),
+          e2d.pid(),
           "e2d (process %d) is suspended and cannot %s; resume it with kill -CONT %d"
-              .formatted(appliance.pid(), verb, appliance.pid()),
+              .formatted(e2d.pid(), verb, e2d.pid()),
           null);
     }
   }
 
-  private void requireEnd(ProcessHandle appliance, String verb, Duration timeout)
+  private void requireEnd(ProcessHandle e2d, String verb, Duration timeout)
       throws E2dException, InterruptedException {
-    if (!OrphanedEtcd.ended(appliance, timeout)) {
+    if (!OrphanedEtcd.ended(e2d, timeout)) {
       throw failed(
           verb,
-          appliance.pid(),
+          e2d.pid(),
           "e2d (process %d) has not exited within %d s; see %s"
-              .formatted(appliance.pid(), timeout.toSeconds(), files.logs()),
+              .formatted(e2d.pid(), timeout.toSeconds(), files.logs()),
           null);
     }
   }
@@ -138,11 +138,11 @@ public final class Stopper {
   }
 
   /**
-   * First uses the control socket, which answers when etcd has stopped; then a signal, for an
-   * appliance that did not answer or refused. An appliance that is already stopping ignores the
+   * First uses the control socket, which answers when etcd has stopped; then a signal, for an e2d
+   * process that did not answer or refused. An e2d process that is already stopping ignores the
    * signal.
    */
-  private void askToStop(ProcessHandle appliance) throws E2dException {
+  private void askToStop(ProcessHandle e2d) throws E2dException {
     try {
       new ControlClient(files).shutdown();
     } catch (E2dException e) {
@@ -150,7 +150,7 @@ public final class Stopper {
         throw e;
       }
     }
-    appliance.destroy();
+    e2d.destroy();
   }
 
   /** Java itself can send only SIGTERM, which would stop etcd, and SIGKILL. */

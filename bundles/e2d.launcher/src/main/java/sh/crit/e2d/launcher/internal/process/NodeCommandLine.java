@@ -19,18 +19,18 @@ record NodeCommandLine(List<String> words) {
   private static final List<String> TOOLS = List.of("etcdctl", "etcdutl");
   private static final List<String> CONFIG = List.of("-c", "--config");
 
-  /** Whether it is an appliance and not one of e2d's commands. */
-  boolean isAppliance() {
+  /** Whether it is an e2d process and not one of e2d's commands. */
+  boolean isE2d() {
     int main = words.indexOf(MAIN);
     return main > 0 && words.subList(main, words.size()).contains("run");
   }
 
-  /** The directory of the unpacked appliance. */
+  /** The directory of the unpacked e2d process. */
   Optional<Path> home() {
     return property(HOME);
   }
 
-  /** The configuration file of an appliance; empty for the defaults and for standard input. */
+  /** The configuration file of an e2d process; empty for the defaults and for standard input. */
   Optional<Path> configuration() {
     int main = Math.max(0, words.indexOf(MAIN));
     return option(CONFIG, main)

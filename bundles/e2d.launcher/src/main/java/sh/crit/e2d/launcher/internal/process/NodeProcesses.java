@@ -17,9 +17,9 @@ import sh.crit.e2d.internal.files.SharedFiles;
 
 /**
  * Finds a node's processes without the node's files, which may have been deleted: etcd by its
- * arguments, the appliance by the lock file that it holds open. Only considers processes that see
- * the same files as this one, and that belong to this user or, for root, to the service's user.
- * Finds none on a machine without /proc.
+ * arguments, e2d by the lock file that it holds open. Only considers processes that see the same
+ * files as this one, and that belong to this user or, for root, to the service's user. Finds none
+ * on a machine without /proc.
  */
 public final class NodeProcesses {
   private static final Path LOCK = Path.of("e2d", "appliance.lock");
@@ -29,13 +29,13 @@ public final class NodeProcesses {
   private NodeProcesses() {}
 
   /**
-   * The appliance that the node's record names. A copy of a data directory has the record of its
+   * The e2d process that the node's record names. A copy of a data directory has the record of its
    * original.
    *
    * @throws IOException if the record cannot be read
    */
-  public static Optional<ProcessHandle> recordedAppliance(NodeFiles files) throws IOException {
-    return recorded(files.appliancePid(), files.applianceLock());
+  public static Optional<ProcessHandle> recordedE2d(NodeFiles files) throws IOException {
+    return recorded(files.e2dPid(), files.e2dLock());
   }
 
   /**
@@ -78,26 +78,26 @@ public final class NodeProcesses {
     }
   }
 
-  /** The appliances that hold the lock of a data directory, even if its file was deleted. */
-  public static List<ProcessHandle> appliances(NodeFiles files) {
+  /** The e2d processes that hold the lock of a data directory, even if its file was deleted. */
+  public static List<ProcessHandle> e2dProcesses(NodeFiles files) {
     Path dataDir = real(files.dataDir());
     return find(
-        process -> command(process).isAppliance() && dataDirs(process).anyMatch(dataDir::equals),
+        process -> command(process).isE2d() && dataDirs(process).anyMatch(dataDir::equals),
         dataDir);
   }
 
   /**
-   * The name of a thread by which an appliance shows that it waits for the disk of a data
+   * The name of a thread by which an e2d process shows that it waits for the disk of a data
    * directory, where it cannot leave a file. The kernel keeps 15 characters.
    */
   public static String waitingThread(NodeFiles files) {
     return "disk-" + Integer.toHexString(files.dataDir().toString().hashCode());
   }
 
-  /** The appliances that wait for the disk of a data directory, also those of other users. */
+  /** The e2d processes that wait for the disk of a data directory, also those of other users. */
   public static List<ProcessHandle> waiting(NodeFiles files) {
     return ProcessHandle.allProcesses()
-        .filter(handle -> command(ProcessInfo.of(handle)).isAppliance())
+        .filter(handle -> command(ProcessInfo.of(handle)).isE2d())
         .filter(handle -> ProcessInfo.of(handle).hasThread(waitingThread(files)))
         .filter(handle -> SharedFiles.same(handle, files.dataDir()).orElse(true))
         .toList();
@@ -128,7 +128,8 @@ public final class NodeProcesses {
   }
 
   /**
-   * The data directory of the appliance that was started from an installation with a configuration.
+   * The data directory of the e2d process that was started from an installation with a
+   * configuration.
    *
    * @param configuration absolute; empty for the built-in one
    * @return empty if there is none, or several
@@ -153,13 +154,13 @@ public final class NodeProcesses {
 
   private static boolean startedWith(
       NodeCommandLine command, Path home, Optional<Path> configuration) {
-    return command.isAppliance()
+    return command.isE2d()
         && command.home().map(home::equals).orElse(false)
         && command.configuration().equals(configuration);
   }
 
-  private static Stream<Path> dataDirs(ProcessInfo appliance) {
-    return appliance.openFiles().stream()
+  private static Stream<Path> dataDirs(ProcessInfo e2d) {
+    return e2d.openFiles().stream()
         .filter(file -> file.endsWith(LOCK))
         .map(file -> file.getParent().getParent());
   }

@@ -34,7 +34,7 @@ class ControlClientTest {
 
   @Test
   void sendsTheCommandAndCopiesTheAnswer() throws Exception {
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(),
             (request, to) -> {
@@ -48,12 +48,12 @@ class ControlClientTest {
       assertEquals("oh", err.toString(StandardCharsets.UTF_8));
       assertEquals(
           List.of(new FakeControlSocket.Request("command", true, List.of("explain", "-n", "2"))),
-          appliance.requests());
+          e2d.requests());
     }
   }
 
   @Test
-  void reportsThatNoApplianceRuns() {
+  void reportsThatNoE2dRuns() {
     E2dException wrong = assertThrows(E2dException.class, () -> call("status"));
     assertEquals(ErrorCode.NOT_RUNNING, wrong.code());
     assertEquals(
@@ -70,10 +70,10 @@ class ControlClientTest {
   }
 
   @Test
-  void distinguishesAnApplianceThatDoesNotListenYet() throws Exception {
+  void distinguishesAnE2dThatDoesNotListenYet() throws Exception {
     Files.createDirectories(files().home());
     long self = ProcessHandle.current().pid();
-    ProcessRecord.of(self).orElseThrow().write(files().appliancePid());
+    ProcessRecord.of(self).orElseThrow().write(files().e2dPid());
     E2dException wrong = assertThrows(E2dException.class, () -> call("status"));
     assertEquals(ErrorCode.UNREACHABLE, wrong.code());
     assertTrue(wrong.getMessage().contains("runs (process " + self + ")"), wrong.getMessage());
@@ -81,21 +81,21 @@ class ControlClientTest {
 
   @Test
   @Timeout(60)
-  void givesANewApplianceTimeToListen() throws Exception {
+  void givesANewE2dTimeToListen() throws Exception {
     Process young = new ProcessBuilder("sleep", "600").start();
     try {
       Files.createDirectories(files().home());
-      ProcessRecord.of(young.pid()).orElseThrow().write(files().appliancePid());
+      ProcessRecord.of(young.pid()).orElseThrow().write(files().e2dPid());
       FutureTask<Integer> code = new FutureTask<>(this::askStatus);
       Thread asker = new Thread(code);
       asker.start();
       // It pauses once its first attempt has failed.
       await().until(() -> asker.getState() == Thread.State.TIMED_WAITING);
-      try (FakeControlSocket appliance =
+      try (FakeControlSocket e2d =
           new FakeControlSocket(
               files().controlSocket(), (request, to) -> FakeControlSocket.exit(to, 0))) {
         assertEquals(0, code.get());
-        assertEquals(1, appliance.requests().size());
+        assertEquals(1, e2d.requests().size());
       }
     } finally {
       young.destroyForcibly().waitFor();
@@ -109,13 +109,13 @@ class ControlClientTest {
 
   @Test
   void endWithoutAnExitCodeIsAFailure() throws Exception {
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(), (request, to) -> FakeControlSocket.frame(to, 1, "half"))) {
       E2dException wrong = assertThrows(E2dException.class, () -> call("members"));
       assertEquals(ErrorCode.UNREACHABLE, wrong.code());
       assertEquals("e2d exited before it answered", wrong.getMessage());
-      assertEquals(1, appliance.requests().size());
+      assertEquals(1, e2d.requests().size());
     }
   }
 
@@ -124,12 +124,12 @@ class ControlClientTest {
   void doesNotWaitIfTheRequestIsNotAccepted() throws Exception {
     recordThisProcess();
     CountDownLatch asked = new CountDownLatch(1);
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(files().controlSocket(), (request, to) -> hold(asked))) {
       E2dException wrong =
           assertThrows(E2dException.class, () -> impatient(Duration.ofSeconds(3), "status"));
       asked.countDown();
-      await().untilAsserted(() -> assertEquals(1, appliance.requests().size()));
+      await().untilAsserted(() -> assertEquals(1, e2d.requests().size()));
       assertEquals(ErrorCode.UNREACHABLE, wrong.code());
       String pid = "(process " + ProcessHandle.current().pid() + ")";
       assertTrue(wrong.getMessage().contains(pid + " does not answer"), wrong.getMessage());
@@ -141,7 +141,7 @@ class ControlClientTest {
   @Timeout(60)
   void reportsThatTheRequestWasAccepted() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(),
             (request, to) -> {
@@ -151,7 +151,7 @@ class ControlClientTest {
             })) {
       E2dException wrong = assertThrows(E2dException.class, () -> impatient(LONG, "members"));
       asked.countDown();
-      assertEquals(1, appliance.requests().size());
+      assertEquals(1, e2d.requests().size());
       assertTrue(wrong.getMessage().contains("has accepted the request"), wrong.getMessage());
     }
   }
@@ -159,7 +159,7 @@ class ControlClientTest {
   @Test
   @Timeout(60)
   void shutdownHasNoTimeLimit() throws Exception {
-    try (FakeControlSocket appliance =
+    try (FakeControlSocket e2d =
         new FakeControlSocket(
             files().controlSocket(),
             (request, to) -> {
@@ -171,7 +171,7 @@ class ControlClientTest {
             })) {
       new ControlClient(files(), new ClientTimeouts(LONG, BRIEF), false, Call.Editor.NONE)
           .shutdown();
-      assertEquals(List.of("shutdown", "--yes"), appliance.requests().get(0).command());
+      assertEquals(List.of("shutdown", "--yes"), e2d.requests().get(0).command());
     }
   }
 
@@ -195,22 +195,22 @@ class ControlClientTest {
 
   private void recordThisProcess() throws Exception {
     Files.createDirectories(files().home());
-    ProcessRecord.of(ProcessHandle.current().pid()).orElseThrow().write(files().appliancePid());
+    ProcessRecord.of(ProcessHandle.current().pid()).orElseThrow().write(files().e2dPid());
   }
 
   @Test
-  void reportsAnApplianceWhoseFilesWereDeleted() throws Exception {
+  void reportsAnE2dWhoseFilesWereDeleted() throws Exception {
     try (FakeProcesses processes = new FakeProcesses()) {
-      Process appliance = processes.appliance(directory, files());
+      Process e2d = processes.e2d(directory, files());
       E2dException wrong = assertThrows(E2dException.class, () -> call("status"));
       assertEquals(ErrorCode.UNREACHABLE, wrong.code());
-      assertTrue(wrong.getMessage().contains("process " + appliance.pid()), wrong.getMessage());
+      assertTrue(wrong.getMessage().contains("process " + e2d.pid()), wrong.getMessage());
       assertTrue(wrong.getMessage().contains("were deleted"), wrong.getMessage());
     }
   }
 
   @Test
-  void namesAnEtcdWithoutItsAppliance() throws Exception {
+  void namesAnEtcdWithoutItsE2d() throws Exception {
     try (FakeProcesses processes = new FakeProcesses()) {
       Process etcd = processes.etcd(files());
       E2dException wrong = assertThrows(E2dException.class, () -> call("status"));

@@ -39,11 +39,11 @@ class BundleOffersTest {
 
     assertEquals(
         Set.of("static", "aws/tags", "aws/autoscaling-group"),
-        BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
-    assertEquals(Set.of(), BundleOffers.STORAGE_SCHEMES.of(ApplianceLayout.at(home)));
+        BundleOffers.DISCOVERY_TYPES.of(InstallLayout.at(home)));
+    assertEquals(Set.of(), BundleOffers.STORAGE_SCHEMES.of(InstallLayout.at(home)));
   }
 
-  /** An unverified plugin must not change the requirements of one of the appliance's own types. */
+  /** An unverified plugin must not change the requirements of one of e2d's own types. */
   @Test
   void pluginDoesNotChangeABuiltInType() throws IOException {
     bundle("bundles/a.jar", "file;needs=path");
@@ -51,12 +51,12 @@ class BundleOffersTest {
 
     assertEquals(
         Set.of("file;needs=path", "other;needs=name"),
-        BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
+        BundleOffers.DISCOVERY_TYPES.of(InstallLayout.at(home)));
   }
 
   @Test
   void namesAPluginThatIsNotAJar() throws IOException {
-    ApplianceLayout layout = ApplianceLayout.at(home);
+    InstallLayout layout = InstallLayout.at(home);
     assertEquals(Set.of(), BundleOffers.DISCOVERY_TYPES.of(layout));
     assertTrue(
         BundleOffers.plugins(layout).endsWith("plugins holds none"), BundleOffers.plugins(layout));
@@ -71,12 +71,11 @@ class BundleOffersTest {
   }
 
   @Test
-  void rejectsABundleOfTheApplianceThatIsNotAJar() throws IOException {
+  void rejectsABundleOfTheE2dThatIsNotAJar() throws IOException {
     Files.createDirectories(home.resolve("bundles"));
     Files.writeString(home.resolve("bundles/half.jar"), "PK");
 
-    assertThrows(
-        IOException.class, () -> BundleOffers.DISCOVERY_TYPES.of(ApplianceLayout.at(home)));
+    assertThrows(IOException.class, () -> BundleOffers.DISCOVERY_TYPES.of(InstallLayout.at(home)));
   }
 
   /** The node may have data that it must serve. */
@@ -87,7 +86,7 @@ class BundleOffersTest {
     Files.setPosixFilePermissions(plugins, Set.of());
     try {
       assumeFalse(Files.isReadable(plugins), "the superuser may read everything");
-      ApplianceLayout layout = ApplianceLayout.at(home);
+      InstallLayout layout = InstallLayout.at(home);
 
       assertEquals(Set.of("static"), BundleOffers.DISCOVERY_TYPES.of(layout));
       String told = BundleOffers.plugins(layout);

@@ -17,12 +17,12 @@ import sh.crit.e2d.api.error.E2dException;
 
 class FeatureReaderTest {
   @TempDir Path home;
-  private ApplianceLayout layout;
+  private InstallLayout layout;
 
   @BeforeEach
   void unpack() throws IOException {
-    layout = ApplianceLayout.at(home);
-    TestAppliance.emptyModes(layout);
+    layout = InstallLayout.at(home);
+    TestInstallation.emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(home.resolve("bundles"));
   }

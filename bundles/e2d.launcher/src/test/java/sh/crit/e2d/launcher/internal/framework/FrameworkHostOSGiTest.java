@@ -31,12 +31,12 @@ class FrameworkHostOSGiTest {
   private static final Duration LONG = Duration.ofMinutes(2);
 
   @TempDir Path directory;
-  private TestAppliance appliance;
+  private TestInstallation nodeService;
   private FrameworkHost host;
 
   @BeforeEach
   void unpack() throws Exception {
-    appliance = new TestAppliance(directory.resolve("home")).feature("runtime");
+    nodeService = new TestInstallation(directory.resolve("home")).feature("runtime");
     host =
         new FrameworkHost(
             directory.resolve("cache"),
@@ -52,7 +52,7 @@ class FrameworkHostOSGiTest {
 
   @Test
   void startsTheRuntimeFeatureWithDefaultConfigurations() throws Exception {
-    host.start(appliance.with(Map.of("a.pid", Map.of("port", 80), "b~one", Map.of("x", "y"))));
+    host.start(nodeService.with(Map.of("a.pid", Map.of("port", 80), "b~one", Map.of("x", "y"))));
     assertNotNull(host.service("org.osgi.service.component.runtime.ServiceComponentRuntime"));
     ConfigurationAdmin admin =
         (ConfigurationAdmin) host.service(ConfigurationAdmin.class.getName());
@@ -63,21 +63,21 @@ class FrameworkHostOSGiTest {
   @Test
   void bundlesShareTheLibrariesOfTheClassPath() throws Exception {
     BundleEntry needy =
-        appliance.bundle(
+        nodeService.bundle(
             "needy",
             false,
             false,
             "Import-Package",
             "org.slf4j;version=\"[2.0,3)\",org.slf4j.spi,com.google.gson;version=\"[2.13,3)\","
                 + "org.yaml.snakeyaml;version=\"[2,3)\",org.jline.reader;version=\"[3.30,4)\"");
-    assertDoesNotThrow(() -> host.start(appliance.with(Map.of(), needy)), "its imports resolve");
+    assertDoesNotThrow(() -> host.start(nodeService.with(Map.of(), needy)), "its imports resolve");
   }
 
   @Test
   void namesARequiredBundleThatFailsInOneLine() throws Exception {
     BundleEntry broken =
-        appliance.bundle("broken", false, false, "Import-Package", "no.such.thing");
-    Assembly assembly = appliance.with(Map.of(), broken);
+        nodeService.bundle("broken", false, false, "Import-Package", "no.such.thing");
+    Assembly assembly = nodeService.with(Map.of(), broken);
     E2dException wrong = assertThrows(E2dException.class, () -> host.start(assembly));
     assertTrue(wrong.getMessage().startsWith("bundle broken cannot be resolved: "));
     assertTrue(wrong.getMessage().contains("no.such.thing"), wrong.getMessage());
@@ -87,14 +87,15 @@ class FrameworkHostOSGiTest {
 
   @Test
   void continuesWithoutAnOptionalBundle() throws Exception {
-    BundleEntry broken = appliance.bundle("broken", true, false, "Import-Package", "no.such.thing");
-    host.start(appliance.with(Map.of(), broken));
+    BundleEntry broken =
+        nodeService.bundle("broken", true, false, "Import-Package", "no.such.thing");
+    host.start(nodeService.with(Map.of(), broken));
     assertNotNull(host.service(LogService.class.getName()));
   }
 
   @Test
   void startsLaterBundlesOnlyThen() throws Exception {
-    Assembly assembly = appliance.with(Map.of());
+    Assembly assembly = nodeService.with(Map.of());
     host.start(assembly);
     assertNull(host.service("org.osgi.service.metatype.MetaTypeService"));
     host.startLater(assembly);
@@ -105,24 +106,24 @@ class FrameworkHostOSGiTest {
   @Test
   void pluginMayImportFromLaterBundles() throws Exception {
     BundleEntry made =
-        appliance.bundle(
+        nodeService.bundle(
             "user",
             false,
             false,
             "Import-Package",
             "org.osgi.service.event,org.osgi.service.metatype");
-    ApplianceLayout layout = appliance.feature("modes/standalone").layout();
+    InstallLayout layout = nodeService.feature("modes/standalone").layout();
     Files.copy(layout.feature(Mode.STANDALONE), layout.features().resolve("events.json"));
     Files.createFile(layout.plugins().resolve("some.jar"));
-    assertDoesNotThrow(() -> host.start(appliance.with(Map.of(), made)), "its imports resolve");
+    assertDoesNotThrow(() -> host.start(nodeService.with(Map.of(), made)), "its imports resolve");
   }
 
   @Test
   void startsTheOriginalBundleIfTheReplacingPluginFails() throws Exception {
-    BundleEntry made = appliance.bundle("own", false, false);
+    BundleEntry made = nodeService.bundle("own", false, false);
     BundleEntry broken =
-        appliance.bundle("broken", true, false, "Bundle-Activator", "no.such.Activator");
-    appliance.activated("replacer", Replacer.class);
+        nodeService.bundle("broken", true, false, "Bundle-Activator", "no.such.Activator");
+    nodeService.activated("replacer", Replacer.class);
     Path done = directory.resolve("done");
     host =
         new FrameworkHost(
@@ -137,7 +138,7 @@ class FrameworkHostOSGiTest {
             new PluginLoader(List.of(), "static"));
 
     // The plugin must not fail, because that would be logged.
-    host.start(appliance.with(Map.of(), made));
+    host.start(nodeService.with(Map.of(), made));
 
     assertTrue(Files.exists(done));
   }
@@ -147,7 +148,7 @@ class FrameworkHostOSGiTest {
     Path left = directory.resolve("cache").resolve("bundle1").resolve("left");
     Files.createDirectories(left.getParent());
     Files.createFile(left);
-    host.start(appliance.with(Map.of()));
+    host.start(nodeService.with(Map.of()));
     assertFalse(Files.exists(left));
   }
 
@@ -155,8 +156,8 @@ class FrameworkHostOSGiTest {
   void doesNotStartALibrary() throws Exception {
     // Its activator does not exist, so starting it would fail.
     BundleEntry library =
-        appliance.bundle("library", false, true, "Bundle-Activator", "no.such.Activator");
-    host.start(appliance.with(Map.of(), library));
+        nodeService.bundle("library", false, true, "Bundle-Activator", "no.such.Activator");
+    host.start(nodeService.with(Map.of(), library));
   }
 
   @Test
@@ -166,7 +167,7 @@ class FrameworkHostOSGiTest {
     seen.start();
     log.addAppender(seen);
     try {
-      host.start(appliance.with(Map.of()));
+      host.start(nodeService.with(Map.of()));
       LogService service = (LogService) host.service(LogService.class.getName());
       service.getLogger("test").error("the disk is {}", "full");
       await().atMost(LONG).until(() -> messages(seen).contains("the disk is full"));
@@ -177,7 +178,7 @@ class FrameworkHostOSGiTest {
 
   @Test
   void stoppedFrameworkHasNoServices() throws Exception {
-    host.start(appliance.with(Map.of()));
+    host.start(nodeService.with(Map.of()));
     host.stop();
     assertTrue(host.awaitStop(LONG.toMillis()));
     assertNull(host.service(LogService.class.getName()));

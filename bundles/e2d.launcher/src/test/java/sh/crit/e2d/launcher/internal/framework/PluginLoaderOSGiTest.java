@@ -39,17 +39,18 @@ class PluginLoaderOSGiTest {
   private static final String OFFERED = "cloud, https://*.cloud.test";
 
   @TempDir Path directory;
-  private TestAppliance appliance;
+  private TestInstallation nodeService;
   @RegisterExtension final BundleFramework framework = new BundleFramework();
   private Path jar;
 
   @BeforeEach
   void unpack() throws Exception {
-    appliance = new TestAppliance(directory.resolve("home")).feature("runtime");
-    ApplianceLayout layout = appliance.layout();
+    nodeService = new TestInstallation(directory.resolve("home")).feature("runtime");
+    InstallLayout layout = nodeService.layout();
     jar = Files.createDirectory(layout.plugins().resolve("available")).resolve("cloud.jar");
     Files.move(
-        appliance.bundle("cloud", false, false, TYPES, "cloud/tags", SCHEMES, OFFERED).jar(), jar);
+        nodeService.bundle("cloud", false, false, TYPES, "cloud/tags", SCHEMES, OFFERED).jar(),
+        jar);
     Files.createDirectories(layout.availablePlugins().getParent());
     Files.writeString(
         layout.availablePlugins(),
@@ -57,8 +58,8 @@ class PluginLoaderOSGiTest {
   }
 
   private PluginLoader start(String type, String... headersOfAnother) throws Exception {
-    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), type);
-    Path other = appliance.bundle("other", false, false, headersOfAnother).jar();
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(nodeService.layout()), type);
+    Path other = nodeService.bundle("other", false, false, headersOfAnother).jar();
     framework.start(directory.resolve("cache"), configAdmin(), bundleAt(other));
     loader.attach(framework.context());
     return loader;
@@ -77,7 +78,8 @@ class PluginLoaderOSGiTest {
   @Test
   void offersAreKnownWithoutTheJar() throws Exception {
     Files.delete(jar);
-    assertEquals(Set.of("cloud/tags;needs=*"), BundleOffers.DISCOVERY_TYPES.of(appliance.layout()));
+    assertEquals(
+        Set.of("cloud/tags;needs=*"), BundleOffers.DISCOVERY_TYPES.of(nodeService.layout()));
   }
 
   /** The launcher starts this framework, because the order of its start is the subject. */
@@ -85,11 +87,11 @@ class PluginLoaderOSGiTest {
   @CsvSource({"other/tags, cloud other", "cloud/tags, other"})
   void theConfiguredDiscoveryIsThereWhenTheStartReturns(String offerOfAnother, String active)
       throws Exception {
-    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), "cloud/tags");
-    BundleEntry other = appliance.bundle("other", false, false, TYPES, offerOfAnother);
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(nodeService.layout()), "cloud/tags");
+    BundleEntry other = nodeService.bundle("other", false, false, TYPES, offerOfAnother);
     FrameworkHost host = new FrameworkHost(directory.resolve("cache"), Map.of(), loader);
     try {
-      host.start(appliance.with(Map.of(), other));
+      host.start(nodeService.with(Map.of(), other));
       Object admin = host.service(ConfigurationAdmin.class.getName());
       assertEquals(
           active,
@@ -115,7 +117,7 @@ class PluginLoaderOSGiTest {
 
   @Test
   void aTypeThatHasChangedSinceTheLauncherReadItCounts() throws Exception {
-    PluginLoader loader = new PluginLoader(AvailablePlugin.of(appliance.layout()), "static");
+    PluginLoader loader = new PluginLoader(AvailablePlugin.of(nodeService.layout()), "static");
     framework.start(directory.resolve("cache"), configAdmin());
     framework.configure("sh.crit.e2d.core", Map.of("discoveryType", "cloud/tags"));
     loader.attach(framework.context());
@@ -146,7 +148,7 @@ class PluginLoaderOSGiTest {
   }
 
   private Bundle onDemand(PluginLoader loader, String name, String need) throws Exception {
-    Path file = appliance.bundle(name, false, false).jar();
+    Path file = nodeService.bundle(name, false, false).jar();
     Bundle bundle = framework.context().installBundle(file.toUri().toString());
     loader.add(
         new OnDemandBundle(List.of(need), bundle, () -> assertDoesNotThrow(() -> bundle.start())));

@@ -25,7 +25,7 @@ class ExitExplanationTest {
   }
 
   @Test
-  void signalIsNoMistakeOfTheAppliance() {
+  void signalIsNoMistakeOfTheE2d() {
     assertTrue(ExitExplanation.ofSignal(143).contains("was stopped"));
     assertTrue(ExitExplanation.ofSignal(0).contains("was stopped"));
     assertTrue(ExitExplanation.ofSignal(137).contains("was killed"));
@@ -49,7 +49,7 @@ class ExitExplanationTest {
   @Test
   void namesADirectoryThatCannotBeCreated() {
     NodeFiles files = new NodeFiles(Path.of("/proc/e2d-cannot-be-here"));
-    E2dException refused = assertThrows(E2dException.class, () -> ApplianceLock.acquire(files));
+    E2dException refused = assertThrows(E2dException.class, () -> ProcessLock.acquire(files));
     assertTrue(
         refused.getMessage().contains("cannot be created there")
             || refused.getMessage().contains("permission denied"),

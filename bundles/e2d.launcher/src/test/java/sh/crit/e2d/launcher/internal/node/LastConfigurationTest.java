@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
 class LastConfigurationTest {
   @TempDir Path directory;
@@ -23,14 +23,14 @@ class LastConfigurationTest {
   }
 
   @Test
-  void remembersInTheAppliance() {
+  void remembersInTheE2d() {
     last("home").remember(file);
     assertEquals(Optional.of(file), last("home").recall());
     assertFalse(Files.exists(directory.resolve("state")));
   }
 
   @Test
-  void remembersInTheUsersStateIfTheApplianceIsReadOnly() throws IOException {
+  void remembersInTheUsersStateIfTheE2dIsReadOnly() throws IOException {
     // A file in the place of the directory, so that even root cannot write below it.
     Files.createDirectories(directory.resolve("home"));
     Files.createFile(directory.resolve("home/run"));
@@ -66,7 +66,7 @@ class LastConfigurationTest {
 
   private LastConfiguration last(String home) {
     return new LastConfiguration(
-        ApplianceLayout.at(directory.resolve(home)),
+        InstallLayout.at(directory.resolve(home)),
         Map.of("XDG_STATE_HOME", directory.resolve("state").toString()));
   }
 }

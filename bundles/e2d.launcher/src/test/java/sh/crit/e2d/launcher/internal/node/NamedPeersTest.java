@@ -17,7 +17,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.launcher.internal.framework.ApplianceLayout;
+import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /** The bundles for discovery are on the class path here. */
@@ -32,7 +32,7 @@ class NamedPeersTest {
     LoadResult read =
         new ConfigurationLoader(Set.of())
             .load(new ConfigurationSource.StandardInput(text), Map.of());
-    return new NamedPeers(ApplianceLayout.at(dir), "1", read.configuration()).areOnly(MEMBERS);
+    return new NamedPeers(InstallLayout.at(dir), "1", read.configuration()).areOnly(MEMBERS);
   }
 
   private boolean inFile(String lines) throws Exception {

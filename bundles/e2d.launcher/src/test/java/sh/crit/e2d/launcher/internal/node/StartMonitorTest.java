@@ -64,7 +64,7 @@ class StartMonitorTest {
   }
 
   @Test
-  void givesUpOnAnApplianceThatStaysUnresponsive() {
+  void givesUpOnAnE2dThatStaysUnresponsive() {
     assertTrue(watch.isUnresponsiveTooLong("the appliance starts", seconds(91)));
   }
 
@@ -188,7 +188,7 @@ class StartMonitorTest {
   }
 
   @Test
-  void namesAnApplianceThatDoesNotAnswer() {
+  void namesAnE2dThatDoesNotAnswer() {
     watch.isUnresponsiveTooLong("process 9 is starting", seconds(1));
     watch.isUnresponsiveTooLong("process 9 is starting", seconds(14));
     assertEquals(List.of(), said, "a busy machine");

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Other programs stand in for etcd, and this process for the appliance. */
+/** Other programs stand in for etcd, and this process for e2d. */
 class StartWorkTest {
   private final List<Process> started = new ArrayList<>();
   private final StartWork work = new StartWork(ProcessHandle.current());

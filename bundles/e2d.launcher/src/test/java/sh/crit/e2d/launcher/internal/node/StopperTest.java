@@ -78,7 +78,7 @@ class StopperTest {
   void rootSparesAProcessThatAnotherUserHasRecorded(String ofOtherUser) throws Exception {
     assumeTrue(SystemService.isRoot(), "only root can give files away");
     Process ofRoot = process(files.etcdPid(), "exec sleep 600");
-    Files.createSymbolicLink(files.appliancePid(), files.etcdPid());
+    Files.createSymbolicLink(files.e2dPid(), files.etcdPid());
     Files.setAttribute(files.dataDir().resolve(ofOtherUser), "unix:uid", 65534);
 
     new Stopper(files).detach();
@@ -100,28 +100,28 @@ class StopperTest {
   }
 
   @Test
-  void stopsTheApplianceThroughItsSocket() throws Exception {
-    Process appliance = process(files.appliancePid(), "exec sleep 600");
+  void stopsTheE2dThroughItsSocket() throws Exception {
+    Process e2d = process(files.e2dPid(), "exec sleep 600");
     try (FakeControlSocket fake =
         new FakeControlSocket(
             files.controlSocket(),
             (request, out) -> {
-              appliance.destroy();
+              e2d.destroy();
               FakeControlSocket.exit(out, 0);
             })) {
-      assertEquals(OptionalLong.of(appliance.pid()), new Stopper(files).stop().appliance());
+      assertEquals(OptionalLong.of(e2d.pid()), new Stopper(files).stop().appliance());
       assertEquals(List.of("shutdown", "--yes"), fake.requests().get(0).command());
     }
   }
 
   @Test
-  void terminatesAnApplianceThatRefuses() throws Exception {
-    Process appliance = process(files.appliancePid(), "exec sleep 600");
+  void terminatesAnE2dThatRefuses() throws Exception {
+    Process e2d = process(files.e2dPid(), "exec sleep 600");
     try (FakeControlSocket fake =
         new FakeControlSocket(
             files.controlSocket(), (request, out) -> FakeControlSocket.exit(out, 1))) {
       new Stopper(files).stop();
-      assertFalse(appliance.toHandle().isAlive());
+      assertFalse(e2d.toHandle().isAlive());
       assertEquals(1, fake.requests().size());
     }
   }
@@ -129,30 +129,29 @@ class StopperTest {
   @Test
   void findsProcessesWithoutTheNodesFiles() throws Exception {
     try (FakeProcesses processes = new FakeProcesses()) {
-      Process appliance = processes.appliance(directory, files);
+      Process e2d = processes.e2d(directory, files);
       Process etcd = processes.etcd(files);
       Files.delete(files.home().resolve("etcd.log"));
       Files.delete(files.home().resolve("appliance.lock"));
       Files.delete(files.home());
       Files.delete(files.dataDir());
 
-      E2dException refused =
-          assertThrows(E2dException.class, () -> ApplianceLock.requireFree(files));
-      assertTrue(refused.getMessage().contains("process " + appliance.pid()));
+      E2dException refused = assertThrows(E2dException.class, () -> ProcessLock.requireFree(files));
+      assertTrue(refused.getMessage().contains("process " + e2d.pid()));
       Stopper.Stopped stopped = new Stopper(files).stop();
 
-      assertEquals(OptionalLong.of(appliance.pid()), stopped.appliance());
+      assertEquals(OptionalLong.of(e2d.pid()), stopped.appliance());
       assertEquals(OptionalLong.of(etcd.pid()), stopped.etcd());
-      assertFalse(appliance.toHandle().isAlive() || etcd.toHandle().isAlive());
+      assertFalse(e2d.toHandle().isAlive() || etcd.toHandle().isAlive());
     }
   }
 
   @Test
-  void doesNotWaitForASuspendedAppliance() throws Exception {
-    Process appliance = process(files.appliancePid(), "exec sleep 600");
-    String pid = Long.toString(appliance.pid());
+  void doesNotWaitForASuspendedE2d() throws Exception {
+    Process e2d = process(files.e2dPid(), "exec sleep 600");
+    String pid = Long.toString(e2d.pid());
     assertEquals(0, new ProcessBuilder("kill", "-STOP", pid).start().waitFor());
-    org.awaitility.Awaitility.await().until(() -> NodeProcesses.suspended(appliance.toHandle()));
+    org.awaitility.Awaitility.await().until(() -> NodeProcesses.suspended(e2d.toHandle()));
     E2dException refused = assertThrows(E2dException.class, () -> new Stopper(files).stop());
     assertTrue(refused.getMessage().contains("kill -CONT " + pid), refused.getMessage());
   }

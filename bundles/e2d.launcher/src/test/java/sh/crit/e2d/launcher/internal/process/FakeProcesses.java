@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import sh.crit.e2d.internal.files.NodeFiles;
 
-/** Processes that look like an appliance or an etcd in the process table. */
+/** Processes that look like an e2d process or an etcd in the process table. */
 public final class FakeProcesses implements AutoCloseable {
   private final List<Process> started = new ArrayList<>();
 
-  /** An appliance of an installation, which holds its lock file open. */
-  public Process appliance(Path home, NodeFiles files, String... afterRun) throws IOException {
+  /** An e2d process of an installation, which holds its lock file open. */
+  public Process e2d(Path home, NodeFiles files, String... afterRun) throws IOException {
     Files.createDirectories(files.home());
     List<String> words = new ArrayList<>();
     words.addAll(List.of("java", "-De2d.home=" + home, "-De2d.cwd=" + home));

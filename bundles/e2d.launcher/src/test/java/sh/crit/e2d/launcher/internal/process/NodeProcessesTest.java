@@ -36,22 +36,22 @@ class NodeProcessesTest {
   }
 
   @Test
-  void findsTheApplianceByItsLock() throws IOException {
-    Process appliance = processes.appliance(home, files);
-    processes.appliance(home, new NodeFiles(directory.resolve("other")));
-    assertEquals(List.of(appliance.toHandle()), NodeProcesses.appliances(files));
+  void findsTheE2dByItsLock() throws IOException {
+    Process e2d = processes.e2d(home, files);
+    processes.e2d(home, new NodeFiles(directory.resolve("other")));
+    assertEquals(List.of(e2d.toHandle()), NodeProcesses.e2dProcesses(files));
     remove(files.dataDir());
-    assertEquals(List.of(appliance.toHandle()), NodeProcesses.appliances(files));
+    assertEquals(List.of(e2d.toHandle()), NodeProcesses.e2dProcesses(files));
   }
 
   @Test
-  void findsTheApplianceBehindALink() throws IOException {
-    Process appliance = processes.appliance(home, files);
+  void findsTheE2dBehindALink() throws IOException {
+    Process e2d = processes.e2d(home, files);
     Path link = Files.createSymbolicLink(directory.resolve("link"), files.dataDir().getParent());
     NodeFiles seen = new NodeFiles(link.resolve("node"));
-    assertEquals(List.of(appliance.toHandle()), NodeProcesses.appliances(seen));
+    assertEquals(List.of(e2d.toHandle()), NodeProcesses.e2dProcesses(seen));
     remove(files.dataDir());
-    assertEquals(List.of(appliance.toHandle()), NodeProcesses.appliances(seen));
+    assertEquals(List.of(e2d.toHandle()), NodeProcesses.e2dProcesses(seen));
   }
 
   @Test
@@ -73,23 +73,23 @@ class NodeProcessesTest {
 
   @Test
   void findsTheDataDirectoryOfAConfiguration() throws IOException {
-    processes.appliance(home, files, "--background", "-c", "conf/e2d.yaml");
+    processes.e2d(home, files, "--background", "-c", "conf/e2d.yaml");
     Optional<Path> configuration = Optional.of(home.resolve("conf/e2d.yaml"));
     assertEquals(Optional.of(files.dataDir()), NodeProcesses.dataDir(home, configuration));
     assertEquals(Optional.empty(), NodeProcesses.dataDir(home, Optional.empty()));
     assertEquals(Optional.empty(), NodeProcesses.dataDir(home.resolve("2"), configuration));
-    processes.appliance(home, new NodeFiles(directory.resolve("b")), "-c", "conf/e2d.yaml");
+    processes.e2d(home, new NodeFiles(directory.resolve("b")), "-c", "conf/e2d.yaml");
     assertEquals(Optional.empty(), NodeProcesses.dataDir(home, configuration));
   }
 
   @Test
   void detectsASuspendedProcess() throws Exception {
-    Process appliance = processes.appliance(home, files);
-    assertFalse(NodeProcesses.suspended(appliance.toHandle()));
-    String pid = Long.toString(appliance.pid());
+    Process e2d = processes.e2d(home, files);
+    assertFalse(NodeProcesses.suspended(e2d.toHandle()));
+    String pid = Long.toString(e2d.pid());
     assertEquals(0, new ProcessBuilder("kill", "-STOP", pid).start().waitFor());
-    Awaitility.await().until(() -> NodeProcesses.suspended(appliance.toHandle()));
-    assertTrue(appliance.isAlive());
+    Awaitility.await().until(() -> NodeProcesses.suspended(e2d.toHandle()));
+    assertTrue(e2d.isAlive());
   }
 
   private static void remove(Path directory) throws IOException {

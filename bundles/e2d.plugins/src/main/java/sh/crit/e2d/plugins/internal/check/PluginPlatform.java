@@ -17,7 +17,7 @@ import org.osgi.framework.wiring.BundleWiring;
 import sh.crit.e2d.common.text.Clauses;
 
 /**
- * What this appliance offers to plugins.
+ * What this e2d process offers to plugins.
  *
  * @param packages the packages that the framework exports, with their versions
  * @param environments the attributes of the framework's execution environments
@@ -84,7 +84,7 @@ public record PluginPlatform(
                 + UPDATE);
   }
 
-  /** Other bundles would use the plugin's classes instead of the appliance's own. */
+  /** Other bundles would use the plugin's classes instead of e2d's own. */
   private Optional<String> exports(JarContent jar) {
     List<String> taken =
         Clauses.of(jar.header(Constants.EXPORT_PACKAGE)).stream()

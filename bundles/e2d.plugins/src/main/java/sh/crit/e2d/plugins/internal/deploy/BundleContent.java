@@ -7,6 +7,6 @@ import java.nio.file.Path;
  *
  * @param jar the file
  * @param version the version of the bundle
- * @param digest SHA-256 of the whole file; empty for bundles of the appliance
+ * @param digest SHA-256 of the whole file; empty for bundles of e2d
  */
 public record BundleContent(Path jar, String version, String digest) {}

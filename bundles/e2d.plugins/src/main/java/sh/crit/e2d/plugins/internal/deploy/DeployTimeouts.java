@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param offer until a replacement has to provide the services of the previous version
  */
 public record DeployTimeouts(Duration call, Duration offer) {
-  /** The timeouts of the appliance; tests use shorter ones. */
+  /** The timeouts of e2d; tests use shorter ones. */
   public static final DeployTimeouts USUAL =
       new DeployTimeouts(Duration.ofSeconds(15), Duration.ofSeconds(10));
 }

@@ -50,7 +50,7 @@ public final class Deployer {
    */
   public record Result(Optional<Deployment> deployment, ChangeResult outcome) {}
 
-  /** Installs a new bundle, or replaces one of the appliance's own. */
+  /** Installs a new bundle, or replaces one of e2d's own. */
   public Result deploy(BundleIdentity identity, BundleContent content) {
     Optional<String> objection =
         shipped.objection(identity.symbolicName()).or(() -> objection(content));
@@ -176,7 +176,7 @@ public final class Deployer {
         : new ChangeResult.Failed(((ChangeResult.Failed) outcome).reason() + rest);
   }
 
-  /** Why a plugin conflicts with a bundle of the appliance that has another name. */
+  /** Why a plugin conflicts with a bundle of the e2d process that has another name. */
   public Optional<String> conflict(BundleIdentity plugin) {
     return shipped.all().stream()
         .filter(bundle -> !plugin.symbolicName().equals(bundle.getSymbolicName()))
@@ -193,7 +193,7 @@ public final class Deployer {
         .findFirst();
   }
 
-  /** Removes a plugin's bundle, or restores the appliance's own one. */
+  /** Removes a plugin's bundle, or restores e2d's own one. */
   public void remove(Deployment deployment) {
     if (deployment.shipped().isEmpty()) {
       uninstall(deployment.bundle());

@@ -8,7 +8,7 @@ import org.osgi.framework.Bundle;
  *
  * @param bundle the bundle
  * @param content its current content
- * @param shipped the original content if the appliance has this bundle itself
+ * @param shipped the original content if e2d has this bundle itself
  * @param touched when this class changed the bundle last, which shows changes by others
  */
 public record Deployment(
@@ -28,8 +28,8 @@ public record Deployment(
   }
 
   /**
-   * Whether a requirement of the bundle is missing. Bundles of the appliance do not count: they may
-   * not have been started yet.
+   * Whether a requirement of the bundle is missing. Bundles of e2d do not count: they may not have
+   * been started yet.
    */
   public boolean isUnresolved() {
     return shipped.isEmpty() && bundle.getState() == Bundle.INSTALLED;

@@ -13,12 +13,12 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import sh.crit.e2d.plugins.internal.check.BundleIdentity;
 
-/** The bundles of the appliance itself. */
+/** The bundles of e2d itself. */
 public final class ShippedBundles {
   private static final String OURS = "e2d.";
   private static final String BY_REFERENCE = "reference:";
 
-  /** On the class path of the appliance, or the bundle that does the replacing. */
+  /** On the class path of e2d, or the bundle that does the replacing. */
   private static final Set<String> FIXED =
       Set.of("e2d.api", "e2d.spi", "e2d.internal", "e2d.launcher", "e2d.plugins");
 
@@ -71,7 +71,7 @@ public final class ShippedBundles {
     return Optional.empty();
   }
 
-  /** What a plugin lacks to replace the appliance's own bundle. */
+  /** What a plugin lacks to replace e2d's own bundle. */
   static Optional<String> missing(Bundle own, BundleIdentity plugin) {
     Set<String> missing =
         new TreeSet<>(BundleIdentity.promises(header -> own.getHeaders("").get(header)));

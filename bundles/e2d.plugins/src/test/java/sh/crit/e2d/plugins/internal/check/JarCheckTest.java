@@ -267,9 +267,9 @@ class JarCheckTest {
         result() instanceof CheckResult.Refused refused ? refused.reason().split(";", 2)[0] : "");
   }
 
-  /** Others would use the plugin's classes instead of the appliance's. */
+  /** Others would use the plugin's classes instead of e2d's. */
   @Test
-  void refusesExportsOfTheAppliancesPackages() throws IOException {
+  void refusesExportsOfTheE2dProcessesPackages() throws IOException {
     jar().header("Export-Package", "a.b;version=1.0," + DISCOVERY + ";version=1.9").write(file);
     assertEquals(
         "exports " + DISCOVERY + ", which belongs to e2d; build it without that export",

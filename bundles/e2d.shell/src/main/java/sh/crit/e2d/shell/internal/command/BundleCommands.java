@@ -29,8 +29,8 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.spi.command.Command;
 
 /**
- * The commands that the installed bundles declare, and their components. Those of the appliance's
- * other bundles are known too, so that the user learns why they are not there.
+ * The commands that the installed bundles declare, and their components. Those of e2d's other
+ * bundles are known too, so that the user learns why they are not there.
  */
 @Component
 public final class BundleCommands implements CommandSource {
@@ -103,7 +103,7 @@ public final class BundleCommands implements CommandSource {
   }
 
   @Override
-  public Optional<NodeService> appliance() {
+  public Optional<NodeService> nodeService() {
     // It is an immediate component, so the framework need not be told when its use ends.
     return Optional.ofNullable(context.getServiceReference(NodeService.class))
         .map(context::getService);

@@ -15,7 +15,7 @@ public final class CommandFailure extends Exception {
 
   public CommandFailure(E2dException failure) {
     super(failure.getMessage(), failure);
-    // The configuration of a running appliance was valid, so a missing bucket is a failure and
+    // The configuration of a running e2d process was valid, so a missing bucket is a failure and
     // not wrong usage, just like an unusable directory at the start.
     ErrorCode code = failure.code();
     this.exitCode = (code == ErrorCode.STORAGE_UNUSABLE ? ErrorCode.FAILED : code).exitCode();

@@ -31,7 +31,10 @@ public record CommandRunner(CommandSource source) {
       throws E2dException {
     Declaration command = source.catalog().ofNode(call.name()).orElseThrow(() -> outside(call));
     if (command.ownCluster()
-        && source.appliance().filter(present -> !(present instanceof ClusterManager)).isPresent()) {
+        && source
+            .nodeService()
+            .filter(present -> !(present instanceof ClusterManager))
+            .isPresent()) {
       boolean order = Set.of(Section.MAINTENANCE, Section.REPAIR).contains(command.section());
       String advice =
           order ? "use the tool that manages that etcd" : "so it does not support " + call.name();
@@ -60,7 +63,7 @@ public record CommandRunner(CommandSource source) {
   }
 
   private String whyMissing(Declaration command) {
-    if (source.appliance().isEmpty()) {
+    if (source.nodeService().isEmpty()) {
       return "the node is not ready: its core has not started yet or is stopping; try again soon";
     }
     return command.unavailable().isEmpty()

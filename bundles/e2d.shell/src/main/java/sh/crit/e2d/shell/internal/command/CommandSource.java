@@ -13,8 +13,8 @@ public interface CommandSource {
   /** The commands that are declared now, whether or not they can be carried out. */
   CommandCatalog catalog();
 
-  /** The appliance, while its core is active. */
-  Optional<NodeService> appliance();
+  /** e2d, while its core is active. */
+  Optional<NodeService> nodeService();
 
   /** Applies something to the component of a command; empty if that is not there. */
   <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException;

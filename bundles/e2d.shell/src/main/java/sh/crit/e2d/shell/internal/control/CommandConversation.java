@@ -23,7 +23,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 import sh.crit.e2d.spi.command.EndlessAnswer;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** Runs one command of the appliance, by its name. */
+/** Runs one command of e2d, by its name. */
 public final class CommandConversation implements Conversation {
   private static final Logger LOG = LoggerFactory.getLogger(CommandConversation.class);
 

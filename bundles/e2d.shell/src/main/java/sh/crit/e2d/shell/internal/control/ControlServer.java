@@ -24,7 +24,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * Serves the node's control socket until it is closed. All its threads are daemons, because a
- * client must never keep the appliance from ending.
+ * client must never keep e2d from ending.
  */
 public final class ControlServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlServer.class);
@@ -54,7 +54,7 @@ public final class ControlServer implements AutoCloseable {
   /**
    * Listens and starts to serve clients.
    *
-   * @throws E2dException if another appliance listens, or the socket cannot be created
+   * @throws E2dException if another e2d process listens, or the socket cannot be created
    */
   public static ControlServer open(NodeFiles files, Conversation.Opener opener, Limits limits)
       throws E2dException {

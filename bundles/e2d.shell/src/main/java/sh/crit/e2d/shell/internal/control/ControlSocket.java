@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
 
 /**
  * The listening control socket. While it listens, it holds a lock file in the node's directory,
- * even if the socket has to be elsewhere. Without the lock, two appliances that start together
+ * even if the socket has to be elsewhere. Without the lock, two e2d processes that start together
  * could both find a stale socket, and the slower one would delete the live socket of the faster
  * one.
  */
@@ -40,8 +40,8 @@ final class ControlSocket implements AutoCloseable {
   /**
    * Listens on the node's control socket, and replaces a stale one.
    *
-   * @throws E2dException ADDRESS_IN_USE if another appliance listens there, STORAGE_UNUSABLE if the
-   *     socket cannot be created there
+   * @throws E2dException ADDRESS_IN_USE if another e2d process listens there, STORAGE_UNUSABLE if
+   *     the socket cannot be created there
    */
   static ControlSocket open(NodeFiles files) throws E2dException {
     Path path = files.controlSocket();

@@ -14,7 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.spi.command.TextLayout;
 
-/** Formats the views of the appliance in a Gogo session, for the width of its terminal. */
+/** Formats the views of e2d in a Gogo session, for the width of its terminal. */
 @Component(service = Converter.class)
 public final class ViewConverter implements Converter {
   private static final String TYPED = GogoCommands.SCOPE + ":";

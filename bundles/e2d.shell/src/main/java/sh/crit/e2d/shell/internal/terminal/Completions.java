@@ -17,7 +17,7 @@ import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
-/** Lets the Tab key offer what {@link Completer} finds for the commands of the appliance. */
+/** Lets the Tab key offer what {@link Completer} finds for the commands of e2d. */
 final class Completions {
   private static final String OFFERS = "__e2d_offers";
   private static final String TYPED = "__e2d_typed";

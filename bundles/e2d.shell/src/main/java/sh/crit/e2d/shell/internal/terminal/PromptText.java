@@ -19,7 +19,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 final class PromptText {
   private static final long TIMEOUT_MILLIS = 250;
 
-  private final Supplier<Optional<NodeService>> appliance;
+  private final Supplier<Optional<NodeService>> nodeService;
   private final Executor executor;
   private CompletableFuture<String> asked;
   private String last = "e2d";
@@ -29,8 +29,8 @@ final class PromptText {
    *
    * @param executor asks for the state, one question at a time
    */
-  PromptText(Supplier<Optional<NodeService>> appliance, Executor executor) {
-    this.appliance = appliance;
+  PromptText(Supplier<Optional<NodeService>> nodeService, Executor executor) {
+    this.nodeService = nodeService;
     this.executor = executor;
   }
 
@@ -50,7 +50,7 @@ final class PromptText {
   }
 
   private String ask() {
-    return appliance
+    return nodeService
         .get()
         .map(NodeService::nodeStatus)
         .map(PromptText::text)

@@ -23,7 +23,7 @@ record ShellContext(UnaryOperator<String> properties) implements Shell.Context {
     return value == null && name.equals("user.dir") ? "/" : value;
   }
 
-  /** Does nothing: leaving a shell must not stop the appliance. */
+  /** Does nothing: leaving a shell must not stop e2d. */
   @Override
   public void exit() {}
 }

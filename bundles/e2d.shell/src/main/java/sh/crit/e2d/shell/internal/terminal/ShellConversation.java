@@ -74,7 +74,7 @@ public final class ShellConversation implements Conversation {
     try (terminal;
         CommandSession opened = gogo.session(terminal.input(), printer, printer)) {
       session = opened;
-      prepare(opened, new PromptText(commands::appliance, asking));
+      prepare(opened, new PromptText(commands::nodeService, asking));
       terminal.writer().println(GREETING);
       shell(opened);
     } finally {

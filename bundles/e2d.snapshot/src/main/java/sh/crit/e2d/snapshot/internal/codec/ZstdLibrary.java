@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Loads the native code of zstd. It comes from the appliance's files, or from where a framework
- * unpacks that of the bundle.
+ * Loads the native code of zstd. It comes from e2d's files, or from where a framework unpacks that
+ * of the bundle.
  */
 @SuppressWarnings("restricted")
 final class ZstdLibrary {
@@ -17,11 +17,11 @@ final class ZstdLibrary {
   private ZstdLibrary() {}
 
   /**
-   * The path of a library among the appliance's own files. From there it can always be loaded; data
-   * and temporary directories may be mounted {@code noexec}.
+   * The path of a library among e2d's own files. From there it can always be loaded; data and
+   * temporary directories may be mounted {@code noexec}.
    *
    * @param name without the system's prefix and suffix
-   * @return empty outside of the appliance, and on machines without one
+   * @return empty outside of e2d, and on machines without one
    */
   static Optional<Path> library(String name) {
     return Optional.ofNullable(System.getProperty("e2d.home"))
@@ -30,7 +30,7 @@ final class ZstdLibrary {
         .filter(Files::exists);
   }
 
-  /** Loads the library from the appliance's files; returns whether that was possible. */
+  /** Loads the library from e2d's files; returns whether that was possible. */
   private static boolean loadInstalled() {
     Optional<Path> library = library(ZSTD);
     if (library.isEmpty()) {

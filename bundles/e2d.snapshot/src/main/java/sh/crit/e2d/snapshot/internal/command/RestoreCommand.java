@@ -48,12 +48,12 @@ public final class RestoreCommand implements Command {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCommand.class);
 
   private final Snapshots snapshots;
-  private final NodeService appliance;
+  private final NodeService nodeService;
 
   @Activate
-  public RestoreCommand(@Reference Snapshots snapshots, @Reference NodeService appliance) {
+  public RestoreCommand(@Reference Snapshots snapshots, @Reference NodeService nodeService) {
     this.snapshots = snapshots;
-    this.appliance = appliance;
+    this.nodeService = nodeService;
   }
 
   @Override
@@ -62,7 +62,7 @@ public final class RestoreCommand implements Command {
     if (call.has("--to")) {
       return unpack(call, at);
     }
-    if (!(appliance instanceof ClusterManager)) {
+    if (!(nodeService instanceof ClusterManager)) {
       throw call.refused(
           CompanionView.REFUSAL
               + "; e2d snapshot export writes a file that you can restore with the tools that manage etcd");
@@ -82,7 +82,7 @@ public final class RestoreCommand implements Command {
     Map<String, String> flags = new LinkedHashMap<>(call.flags());
     flags.remove("--at");
     return Operations.give(
-        appliance,
+        nodeService,
         Kind.RESTORE,
         id,
         new Call(call.name(), List.of(id), flags, call.progress(), call.download(), call.editor()));
@@ -98,7 +98,7 @@ public final class RestoreCommand implements Command {
     BackupView backup = snapshots.unpack(state(call), at, to, call.progress());
     try {
       // Each node may keep its backups on its own disk.
-      appliance.newerBackups(backup.id()).forEach(call.progress());
+      nodeService.newerBackups(backup.id()).forEach(call.progress());
     } catch (E2dException e) {
       LOG.debug("the other nodes were not asked for newer backups", e);
     }

@@ -51,8 +51,8 @@ import sh.crit.e2d.spi.storage.StorageProvider;
 
 /**
  * Registers the services for backups. A change of the configuration recreates everything; storage
- * plugins come and go. The appliance's services are optional, because it uses the backups before
- * its own services exist.
+ * plugins come and go. e2d's services are optional, because it uses the backups before its own
+ * services exist.
  */
 @Component(
     configurationPid = "sh.crit.e2d.snapshot",
@@ -63,7 +63,7 @@ public final class SnapshotComponent {
 
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
-  private final AtomicReference<NodeService> appliance = new AtomicReference<>();
+  private final AtomicReference<NodeService> nodeService = new AtomicReference<>();
   private final AtomicReference<Gossip> gossip = new AtomicReference<>();
   private final TrafficQuestions peers = new TrafficQuestions();
   private final ThreadTiming timing = new ThreadTiming();
@@ -102,7 +102,8 @@ public final class SnapshotComponent {
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
-    node.traffic().include(() -> peers.ask(sightings(), appliance().map(NodeService::nodeStatus)));
+    node.traffic()
+        .include(() -> peers.ask(sightings(), nodeService().map(NodeService::nodeStatus)));
     node.excuseOthersWhile(this::isUpgrading);
     node.start();
     node.watchFolder();
@@ -124,13 +125,13 @@ public final class SnapshotComponent {
       cardinality = ReferenceCardinality.OPTIONAL,
       policy = ReferencePolicy.DYNAMIC,
       policyOption = ReferencePolicyOption.GREEDY,
-      unbind = "unsetAppliance")
-  void setAppliance(NodeService present) {
-    appliance.set(present);
+      unbind = "unsetNodeService")
+  void setNodeService(NodeService present) {
+    nodeService.set(present);
   }
 
-  void unsetAppliance(NodeService gone) {
-    appliance.compareAndSet(gone, null);
+  void unsetNodeService(NodeService gone) {
+    nodeService.compareAndSet(gone, null);
   }
 
   @Reference(
@@ -243,11 +244,11 @@ public final class SnapshotComponent {
 
   /** The full status waits for every member, and each turn of the recorder asks several times. */
   private Optional<NodeStatusView> status() {
-    return appliance().map(NodeService::localStatus);
+    return nodeService().map(NodeService::localStatus);
   }
 
-  private Optional<NodeService> appliance() {
-    return Optional.ofNullable(appliance.get());
+  private Optional<NodeService> nodeService() {
+    return Optional.ofNullable(nodeService.get());
   }
 
   private List<PeerSighting> sightings() {

@@ -19,7 +19,9 @@ import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 
-/** Restores what the appliances of earlier releases have stored; see {@code stored/README.md}. */
+/**
+ * Restores what the e2d processes of earlier releases have stored; see {@code stored/README.md}.
+ */
 @Tag("long")
 class EarlierReleasesTest {
   @TempDir static Path dir;

@@ -92,11 +92,11 @@ class SnapshotOSGiTest {
   }
 
   private static NodeService leading() {
-    return appliance(NodeStatus.RUNNING, "n1");
+    return nodeService(NodeStatus.RUNNING, "n1");
   }
 
   @SuppressWarnings("ReferenceEquality") // This implements equals.
-  private static NodeService appliance(NodeStatus state, String leader) {
+  private static NodeService nodeService(NodeStatus state, String leader) {
     NodeStatusView status =
         new NodeStatusView(
             "n1",
@@ -197,7 +197,7 @@ class SnapshotOSGiTest {
     BundleContext context = framework.context();
     provide(context);
     framework.install("e2d.storage.file").start();
-    context.registerService(NodeService.class, appliance(NodeStatus.DEGRADED, ""), null);
+    context.registerService(NodeService.class, nodeService(NodeStatus.DEGRADED, ""), null);
     configure("gzip", Duration.ofMinutes(30));
     Snapshots snapshots = framework.service(Snapshots.class);
 

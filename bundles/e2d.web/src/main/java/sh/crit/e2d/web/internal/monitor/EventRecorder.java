@@ -45,7 +45,7 @@ final class EventRecorder {
 
   /** Returns the steps of healings that this node has completed since the last call. */
   List<ExplanationView> record(
-      NodeService appliance, ClusterState cluster, Headline headline, long now) {
+      NodeService nodeService, ClusterState cluster, Headline headline, long now) {
     String node = cluster.status().node();
     if (!headline.cause().equals(cause)) {
       cause = headline.cause();
@@ -56,7 +56,7 @@ final class EventRecorder {
       recordLeader(cluster, now);
     }
     recordHealthProblems(cluster.status().ailments(), now);
-    return recordActions(appliance, node);
+    return recordActions(nodeService, node);
   }
 
   /** A restored cluster counts its terms anew, and its members have the previous names. */
@@ -89,14 +89,14 @@ final class EventRecorder {
     ailing = HealthProblemText.essence(healthProblems);
   }
 
-  private List<ExplanationView> recordActions(NodeService appliance, String node) {
-    List<PastOperationView> operations = appliance.pastOperations();
-    Object latest = List.of(appliance.explain(1), operations);
+  private List<ExplanationView> recordActions(NodeService nodeService, String node) {
+    List<PastOperationView> operations = nodeService.pastOperations();
+    Object latest = List.of(nodeService.explain(1), operations);
     if (latest.equals(newest)) {
       return List.of();
     }
     newest = latest;
-    List<ExplanationView> decisions = appliance.explain(DECISIONS);
+    List<ExplanationView> decisions = nodeService.explain(DECISIONS);
     List<ExplanationView> healed =
         Stream.of(HealingCause.values())
             .flatMap(healing -> healing.lastIn(decisions).stream())

@@ -196,10 +196,10 @@ public final class Monitor implements AutoCloseable {
   /** Returns the time until the next turn. */
   private Duration turn() {
     boolean watched = viewers.any();
-    Optional<NodeService> appliance = sources.appliance();
-    Optional<Overview.Details> details = appliance.flatMap(core -> assess(core, watched));
+    Optional<NodeService> nodeService = sources.nodeService();
+    Optional<Overview.Details> details = nodeService.flatMap(core -> assess(core, watched));
     // The first sample takes a moment, which is no reason to call the node starting.
-    if (watched && (details.isPresent() || appliance.isEmpty())) {
+    if (watched && (details.isPresent() || nodeService.isEmpty())) {
       if (details.isEmpty()) {
         follow(Headline.STARTING, List.of());
       }
@@ -233,13 +233,14 @@ public final class Monitor implements AutoCloseable {
   }
 
   /** Returns the details if a page is open and there is a sample. */
-  private Optional<Overview.Details> assess(NodeService appliance, boolean watched) {
+  private Optional<Overview.Details> assess(NodeService nodeService, boolean watched) {
     List<Peer> others =
         peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
 
-    List<HealthProblem> healthProblems = appliance.healthProblems();
+    List<HealthProblem> healthProblems = nodeService.healthProblems();
     sampled =
-        sampler.poll(appliance, news(appliance, healthProblems, others), isUnsettled(), loop::wake);
+        sampler.poll(
+            nodeService, news(nodeService, healthProblems, others), isUnsettled(), loop::wake);
     // A sample may be a minute old, and the next one may wait for what is unhealthy.
     Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
     if (sample.isEmpty()) {
@@ -256,7 +257,7 @@ public final class Monitor implements AutoCloseable {
     trusted.forEach(peer -> peer.report().alerts().forEach(sent::hear));
     follow(new Diagnosis(cluster).headline(), trusted);
     peers.offer(report(sample.get()));
-    List<ExplanationView> healed = events.record(appliance, cluster, headline, clock.millis());
+    List<ExplanationView> healed = events.record(nodeService, cluster, headline, clock.millis());
     if (alerter.hasReceivers()) {
       ClusterState told =
           proven || cluster.isCompanion()
@@ -266,7 +267,7 @@ public final class Monitor implements AutoCloseable {
       send(cluster, alerts(told, trusted), healed, proven);
       deletionAlerts.ifPresent(alerts -> sendDeletions(alerts, cluster, proven));
     }
-    return watched ? Optional.of(details(appliance, cluster, others)) : Optional.empty();
+    return watched ? Optional.of(details(nodeService, cluster, others)) : Optional.empty();
   }
 
   private void send(
@@ -302,9 +303,10 @@ public final class Monitor implements AutoCloseable {
         clock.instant());
   }
 
-  private Overview.Details details(NodeService appliance, ClusterState cluster, List<Peer> others) {
+  private Overview.Details details(
+      NodeService nodeService, ClusterState cluster, List<Peer> others) {
     if (nanos.getAsLong() - planNanos >= PLAN_NANOS) {
-      plan = appliance.plan();
+      plan = nodeService.plan();
       planNanos = nanos.getAsLong();
     }
     Map<String, Measurements> measurements = new TreeMap<>();
@@ -312,7 +314,7 @@ public final class Monitor implements AutoCloseable {
         .filter(Peer::heard)
         .map(Peer::info)
         .forEach(info -> info.vitals().ifPresent(its -> measurements.put(info.clientUrl(), its)));
-    measurements.put(cluster.status().clientUrl(), appliance.measurements());
+    measurements.put(cluster.status().clientUrl(), nodeService.measurements());
     BackupOutlook outlook =
         sources
             .snapshots()
@@ -332,8 +334,8 @@ public final class Monitor implements AutoCloseable {
 
   /** What is known without asking, and differs when the cluster may have changed. */
   private static Object news(
-      NodeService appliance, List<HealthProblem> healthProblems, List<Peer> others) {
-    List<Object> news = new ArrayList<>(appliance.explain(1));
+      NodeService nodeService, List<HealthProblem> healthProblems, List<Peer> others) {
+    List<Object> news = new ArrayList<>(nodeService.explain(1));
     news.add(HealthProblemText.essence(healthProblems));
     for (Peer peer : others) {
       NodeInfo info = peer.info();
@@ -375,7 +377,7 @@ public final class Monitor implements AutoCloseable {
         // An alert may name keys, and on plain gossip anybody can ask and nobody believes it.
         arePeersProven() ? sent.all() : List.of(),
         summary.map(BackupMonitor.Summary::reach).orElse(""),
-        sources.appliance().map(NodeService::restores).orElse(List.of()).stream()
+        sources.nodeService().map(NodeService::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)
             .toList(),
         sample.status().warnings().stream()

@@ -9,7 +9,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
  * @param role {@code leader}, {@code voter}, {@code learner}, {@code spare}, or {@code unknown}
  *     while no members are known
  * @param self whether it serves this page
- * @param heard whether its appliance is alive
+ * @param heard whether its e2d process is alive
  * @param state what that does; null unless it is reachable, and for a member that cannot be asked
  * @param reason why
  * @param paused whether it only observes

@@ -57,7 +57,7 @@ final class PeerReports implements AutoCloseable {
   /**
    * Another node as this one knows it.
    *
-   * @param heard whether its appliance is alive, as far as this node can tell
+   * @param heard whether its e2d process is alive, as far as this node can tell
    */
   record Peer(NodeInfo info, boolean heard, NodeReport report) {}
 

@@ -130,7 +130,7 @@ final class Sampler {
    * @param done runs when the sample is there
    * @return whether one was begun
    */
-  boolean poll(NodeService appliance, Object news, boolean unsettled, Runnable done) {
+  boolean poll(NodeService nodeService, Object news, boolean unsettled, Runnable done) {
     Optional<MemberStatus> own = own();
     Object now = List.of(news, own.map(s -> List.of(s.leaderId(), s.term(), s.problems())));
     long written = own.map(MemberStatus::revision).orElse(-1L);
@@ -146,15 +146,15 @@ final class Sampler {
     begunNanos = nanos.getAsLong();
     running = true;
     calls.execute(() -> {
-      loop.turn(() -> sample(appliance, done));
+      loop.turn(() -> sample(nodeService, done));
       running = false;
     });
     return true;
   }
 
-  private void sample(NodeService appliance, Runnable done) {
+  private void sample(NodeService nodeService, Runnable done) {
     try {
-      NodeStatusView status = appliance.nodeStatus();
+      NodeStatusView status = nodeService.nodeStatus();
       List<MemberView> members = status.members();
       if (members.isEmpty()) {
         members =

@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /** The services that are monitored. Each is empty while it is not active. Any thread. */
 public interface Sources {
-  Optional<NodeService> appliance();
+  Optional<NodeService> nodeService();
 
   /** Empty if no backups are configured. */
   Optional<Snapshots> snapshots();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The etcds that come with an appliance. The oldest is {@code etcd/etcd}, a path that users rely
+ * The etcds that come with an e2d process. The oldest is {@code etcd/etcd}, a path that users rely
  * on. Each later one has a directory that is named after its minor version, as in {@code
  * etcd/3.6/etcd}.
  */

@@ -28,7 +28,7 @@ public record DiskReserve(Path directory, FreeSpace space, long database, boolea
   /** etcd takes this much at once for a file of its log, and ends if it cannot. */
   public static final long LOG_FILE = 64_000_000;
 
-  /** The least with which etcd and the appliance run, if the log needs no new file. */
+  /** The least with which etcd and e2d run, if the log needs no new file. */
   public static final long TO_RUN = 8L << 20;
 
   /** The least with which etcd can begin a file of its log. */

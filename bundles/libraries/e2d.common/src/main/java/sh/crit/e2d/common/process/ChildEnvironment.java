@@ -4,12 +4,11 @@ import java.io.File;
 import java.util.Set;
 
 /**
- * The environment variables that etcd and its tools inherit from the appliance.
+ * The environment variables that etcd and its tools inherit from e2d.
  *
  * <p>This is a list of what is passed on, not of what is held back: etcd takes every {@code ETCD_*}
- * variable for a flag, the appliance's environment has credentials of clouds that nobody can list
- * completely, and with {@code NOTIFY_SOCKET} etcd would report the appliance as ready to the
- * service manager.
+ * variable for a flag, e2d's environment has credentials of clouds that nobody can list completely,
+ * and with {@code NOTIFY_SOCKET} etcd would report e2d as ready to the service manager.
  */
 public final class ChildEnvironment {
   private static final Set<String> PASSED_ON =
@@ -36,7 +35,7 @@ public final class ChildEnvironment {
 
   /**
    * Removes all other variables from a child's environment, and gives the child an empty standard
-   * input: a pipe from the appliance would break when the appliance dies.
+   * input: a pipe from e2d would break when e2d dies.
    */
   public static void isolate(ProcessBuilder builder) {
     builder.environment().keySet().retainAll(PASSED_ON);

@@ -19,7 +19,7 @@ public record SearchPath(List<Path> directories) {
 
   /**
    * Parses the value of PATH. Relative entries are ignored: what is executed must not depend on
-   * where the appliance was started.
+   * where e2d was started.
    *
    * @param path null when the variable is not set
    */

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.core.internal.osgi.Nodes;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
+import sh.crit.e2d.shell.internal.FakeNodeService;
 import sh.crit.e2d.shell.internal.FakeNodes;
 import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -23,7 +23,7 @@ class HealthCommandTest {
 
   @BeforeEach
   void bind() {
-    services.add(NodeService.class, new FakeAppliance());
+    services.add(NodeService.class, new FakeNodeService());
     services.add(Nodes.class, nodes);
     nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
     nodes.all.add(NodeHealthView.of("1e5", SampleViews.health(false)));

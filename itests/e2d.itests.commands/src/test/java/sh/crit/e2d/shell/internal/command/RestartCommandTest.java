@@ -11,21 +11,21 @@ import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.core.internal.osgi.Nodes;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.operation.OperationView;
-import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
+import sh.crit.e2d.shell.internal.FakeNodeService;
 import sh.crit.e2d.shell.internal.FakeNodes;
 import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.spi.command.CommandResult;
 
 class RestartCommandTest {
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   private final FakeNodes nodes = new FakeNodes();
   private final FakeCommands services = new FakeCommands();
   private final List<String> progress = new ArrayList<>();
 
   @BeforeEach
   void bind() {
-    services.add(NodeService.class, appliance);
+    services.add(NodeService.class, nodeService);
     services.add(Nodes.class, nodes);
     nodes.all.add(NodeHealthView.of("alpha", SampleViews.health(true)));
     nodes.all.add(NodeHealthView.of("be ta", SampleViews.health(true)));
@@ -43,7 +43,7 @@ class RestartCommandTest {
     assertEquals(
         new OperationView("restart 'be ta'", true, "", List.of("the etcd of be ta was restarted")),
         answer.value());
-    assertEquals(List.of(), appliance.operations);
+    assertEquals(List.of(), nodeService.operations);
   }
 
   @Test

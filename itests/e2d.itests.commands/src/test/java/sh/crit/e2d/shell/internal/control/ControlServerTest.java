@@ -25,8 +25,8 @@ import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.Plugins;
-import sh.crit.e2d.shell.internal.FakeAppliance;
 import sh.crit.e2d.shell.internal.FakeCommands;
+import sh.crit.e2d.shell.internal.FakeNodeService;
 import sh.crit.e2d.shell.internal.SampleViews;
 import sh.crit.e2d.shell.internal.command.Json;
 
@@ -35,7 +35,7 @@ class ControlServerTest {
   private static final Limits LIMITS = new Limits(16, 120_000, 2_000);
 
   @TempDir private Path dataDir;
-  private final FakeAppliance appliance = new FakeAppliance();
+  private final FakeNodeService nodeService = new FakeNodeService();
   private final FakeCommands services = new FakeCommands();
   private NodeFiles files;
   private Path path;
@@ -43,7 +43,7 @@ class ControlServerTest {
 
   @BeforeEach
   void open() throws E2dException {
-    services.add(NodeService.class, appliance);
+    services.add(NodeService.class, nodeService);
     files = new NodeFiles(dataDir);
     path = files.controlSocket();
     server = ControlServer.open(files, this::conversation, LIMITS);
@@ -78,13 +78,13 @@ class ControlServerTest {
 
   @Test
   void exitCodeShowsTheState() throws IOException {
-    appliance.status = SampleViews.waiting();
+    nodeService.status = SampleViews.waiting();
     assertEquals(1, Client.run(path, false, "status").exitCode());
-    appliance.members = List.of(SampleViews.LEADER, SampleViews.UNSTARTED);
+    nodeService.members = List.of(SampleViews.LEADER, SampleViews.UNSTARTED);
     assertEquals(1, Client.run(path, true, "members").exitCode());
     assertEquals(0, Client.run(path, false, "plan").exitCode());
     assertEquals(0, Client.run(path, false, "discover").exitCode());
-    appliance.discovery = SampleViews.discovery("the token has expired");
+    nodeService.discovery = SampleViews.discovery("the token has expired");
     assertEquals(1, Client.run(path, false, "discover").exitCode());
     assertEquals(0, Client.run(path, false, "health").exitCode());
   }
@@ -109,7 +109,7 @@ class ControlServerTest {
 
   @Test
   void failureIsOneLine() throws IOException {
-    appliance.quorum = false;
+    nodeService.quorum = false;
     assertEquals(
         new Client.Reply(1, "", "e2d: no quorum answers\n"), Client.run(path, true, "members"));
     services.remove(NodeService.class);
@@ -128,16 +128,16 @@ class ControlServerTest {
   }
 
   @Test
-  void shutdownStopsTheAppliance() throws IOException {
+  void shutdownStopsTheE2d() throws IOException {
     Client.Reply reply = Client.run(path, false, "shutdown", "--yes");
     assertEquals(0, reply.exitCode());
-    assertEquals(1, appliance.shutdowns.get());
+    assertEquals(1, nodeService.shutdowns.get());
   }
 
   @Test
   @Timeout(60)
   void confirmsARequestAtOnce() throws IOException {
-    appliance.hang = true;
+    nodeService.hang = true;
     try (Client client = new Client(path)) {
       client.command("dumb", 0, false, "health");
       assertArrayEquals(new int[] {Frame.OUTPUT, 0}, client.frame());
@@ -209,22 +209,22 @@ class ControlServerTest {
 
   @Test
   void commandEndsWhenItsClientDisconnects() throws Exception {
-    appliance.hang = true;
+    nodeService.hang = true;
     try (Client client = new Client(path)) {
       client.command("dumb", 0, false, "health");
-      assertTrue(appliance.hanging.await(20, TimeUnit.SECONDS));
+      assertTrue(nodeService.hanging.await(20, TimeUnit.SECONDS));
     }
-    assertTrue(appliance.interrupted.await(20, TimeUnit.SECONDS));
+    assertTrue(nodeService.interrupted.await(20, TimeUnit.SECONDS));
   }
 
   @Test
   void closeWaitsForARunningCommandForALimitedTime() throws Exception {
-    appliance.hang = true;
+    nodeService.hang = true;
     try (Client client = new Client(path)) {
       client.command("dumb", 0, false, "health");
-      assertTrue(appliance.hanging.await(20, TimeUnit.SECONDS));
+      assertTrue(nodeService.hanging.await(20, TimeUnit.SECONDS));
       server.close();
-      assertTrue(appliance.interrupted.await(20, TimeUnit.SECONDS));
+      assertTrue(nodeService.interrupted.await(20, TimeUnit.SECONDS));
       assertEquals(-1, client.reply().exitCode());
     }
     assertFalse(Files.exists(path));

@@ -63,7 +63,9 @@ final class EtcdRestart {
     }
   }
 
-  /** The database is intact however this ends, and etcd must outlive an appliance that detaches. */
+  /**
+   * The database is intact however this ends, and etcd must outlive an e2d process that detaches.
+   */
   private void defragmentAndStart(String name) throws E2dException {
     try {
       parts.process().binaryManager().defragmenter().run();

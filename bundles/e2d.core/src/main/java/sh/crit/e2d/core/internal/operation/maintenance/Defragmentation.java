@@ -204,7 +204,7 @@ public final class Defragmentation {
 
   /**
    * Ends a defragmentation in progress, and any that begins later. Waits until etcd is started
-   * again, because it must outlive an appliance that detaches.
+   * again, because it must outlive an e2d process that detaches.
    */
   public void close() {
     closed = true;

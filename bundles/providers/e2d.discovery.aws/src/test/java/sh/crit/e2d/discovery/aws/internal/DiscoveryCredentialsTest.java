@@ -244,7 +244,7 @@ class DiscoveryCredentialsTest {
     assertTrue(e.getMessage().contains("perhaps a line break"), e.getMessage());
   }
 
-  /** With the most detailed log levels of the appliance. */
+  /** With the most detailed log levels of e2d. */
   @Test
   void noSecretIsLogged() throws Exception {
     Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);

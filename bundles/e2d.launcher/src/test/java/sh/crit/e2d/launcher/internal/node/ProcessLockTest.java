@@ -16,36 +16,36 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
-class ApplianceLockTest {
+class ProcessLockTest {
   @TempDir Path directory;
 
   @Test
-  void allowsOneApplianceAtATime() throws Exception {
-    ApplianceLock first = ApplianceLock.acquire(files());
-    E2dException second = assertThrows(E2dException.class, () -> ApplianceLock.acquire(files()));
+  void allowsOneE2dAtATime() throws Exception {
+    ProcessLock first = ProcessLock.acquire(files());
+    E2dException second = assertThrows(E2dException.class, () -> ProcessLock.acquire(files()));
     assertEquals(ErrorCode.PRECONDITION_FAILED, second.code());
     long pid = ProcessHandle.current().pid();
     assertEquals(
         "another e2d (process " + pid + ") already runs on " + files().dataDir(),
         second.getMessage());
-    assertThrows(E2dException.class, () -> ApplianceLock.requireFree(files()));
+    assertThrows(E2dException.class, () -> ProcessLock.requireFree(files()));
     first.close();
-    ApplianceLock.requireFree(files());
-    ApplianceLock.acquire(files()).close();
+    ProcessLock.requireFree(files());
+    ProcessLock.acquire(files()).close();
   }
 
   @Test
   void keepsTheProcessRecordWhileItIsHeld() throws Exception {
-    ApplianceLock lock = ApplianceLock.acquire(files());
-    long pid = ProcessRecord.read(files().appliancePid()).orElseThrow().pid();
+    ProcessLock lock = ProcessLock.acquire(files());
+    long pid = ProcessRecord.read(files().e2dPid()).orElseThrow().pid();
     assertEquals(ProcessHandle.current().pid(), pid);
     lock.close();
-    assertFalse(Files.exists(files().appliancePid()));
+    assertFalse(Files.exists(files().e2dPid()));
   }
 
   @Test
   void closesTheDirectoryToOthers() throws Exception {
-    ApplianceLock.acquire(files()).close();
+    ProcessLock.acquire(files()).close();
     for (Path each : new Path[] {files().dataDir(), files().home()}) {
       assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(each)));
     }
@@ -53,25 +53,25 @@ class ApplianceLockTest {
 
   @Test
   void checkingCreatesNothing() throws Exception {
-    ApplianceLock.requireFree(files());
+    ProcessLock.requireFree(files());
     assertFalse(Files.exists(files().dataDir()));
   }
 
   @Test
-  void recordOfACrashedApplianceDoesNotBlock() throws Exception {
+  void recordOfACrashedE2dDoesNotBlock() throws Exception {
     Files.createDirectories(files().home());
     ProcessRecord crashed =
         new ProcessRecord(ProcessHandle.current().pid(), "another boot", "java");
-    crashed.write(files().appliancePid());
-    ApplianceLock lock = ApplianceLock.acquire(files());
-    assertNotEquals(crashed, ProcessRecord.read(files().appliancePid()).orElseThrow());
+    crashed.write(files().e2dPid());
+    ProcessLock lock = ProcessLock.acquire(files());
+    assertNotEquals(crashed, ProcessRecord.read(files().e2dPid()).orElseThrow());
     lock.close();
   }
 
   @Test
   void namesAFileInThePlaceOfTheDirectory() throws Exception {
     Files.writeString(directory.resolve("node"), "a file");
-    E2dException wrong = assertThrows(E2dException.class, () -> ApplianceLock.acquire(files()));
+    E2dException wrong = assertThrows(E2dException.class, () -> ProcessLock.acquire(files()));
     assertTrue(wrong.getMessage().contains(files().home().toString()), wrong.getMessage());
     assertEquals(2, wrong.code().exitCode());
   }

@@ -16,19 +16,19 @@ import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.files.FileErrors;
 
 /**
- * The directories and files of the unpacked appliance.
+ * The directories and files of the unpacked e2d process.
  *
- * @param home absolute directory of the appliance
+ * @param home absolute directory of e2d
  * @param plugins bundles that users have added
  */
-public record ApplianceLayout(Path home, Path plugins) {
-  public ApplianceLayout {
+public record InstallLayout(Path home, Path plugins) {
+  public InstallLayout {
     home = home.toAbsolutePath().normalize();
     plugins = plugins.toAbsolutePath().normalize();
   }
 
-  public static ApplianceLayout at(Path home) {
-    return new ApplianceLayout(home, home.resolve("plugins"));
+  public static InstallLayout at(Path home) {
+    return new InstallLayout(home, home.resolve("plugins"));
   }
 
   /** The feature file of a mode. */
@@ -46,7 +46,7 @@ public record ApplianceLayout(Path home, Path plugins) {
     return home.resolve("bundles").resolve(artifact + "-" + version + ".jar");
   }
 
-  /** The index of the plugins that come with the appliance; may be absent. */
+  /** The index of the plugins that come with e2d; may be absent. */
   public Path availablePlugins() {
     return home.resolve("lib").resolve("available-plugins");
   }

@@ -25,7 +25,7 @@ import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
 /** An appliance whose answers the test sets. {@code health} can be made to hang. */
-public final class FakeAppliance implements ClusterManager {
+public final class FakeNodeService implements ClusterManager {
   public final CountDownLatch hanging = new CountDownLatch(1);
   public final CountDownLatch interrupted = new CountDownLatch(1);
   public final AtomicInteger shutdowns = new AtomicInteger();

@@ -48,9 +48,9 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
 
-/** The appliance's service for commands and monitoring, based on one engine. */
-public final class ApplianceService implements ClusterManager {
-  private static final Logger LOG = LoggerFactory.getLogger(ApplianceService.class);
+/** e2d's service for commands and monitoring, based on one engine. */
+public final class ClusterManagerService implements ClusterManager {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterManagerService.class);
   private static final Duration READ_DEADLINE = Duration.ofSeconds(5);
   private static final Duration RECHECK_DEADLINE = Duration.ofSeconds(1);
 
@@ -86,9 +86,9 @@ public final class ApplianceService implements ClusterManager {
    * @param lostFiles the files that were deleted while the node runs, one line each
    * @param snapshots the current service that makes backups
    * @param certificates the last state of the certificates that the node depends on
-   * @param end ends the appliance after its etcd has stopped
+   * @param end ends e2d after its etcd has stopped
    */
-  public ApplianceService(
+  public ClusterManagerService(
       EngineParts parts,
       Engine engine,
       OperationService operations,

@@ -51,13 +51,13 @@ import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
 /**
- * The appliance of a companion. It asks a cluster that somebody else runs how it is, and changes it
- * only for {@code undelete} and for defragmentation. Any thread may call.
+ * The e2d process of a companion. It asks a cluster that somebody else runs how it is, and changes
+ * it only for {@code undelete} and for defragmentation. Any thread may call.
  *
  * <p>It sees only what etcd tells its clients: members that are silent, far behind or cut off,
  * alarms and the quota.
  */
-public final class CompanionAppliance implements NodeService {
+public final class CompanionService implements NodeService {
 
   private final Setup setup;
   private final ClusterTracker tracker;
@@ -93,7 +93,7 @@ public final class CompanionAppliance implements NodeService {
       List<HealthProblem> healthProblems,
       List<CertificateView> certificates) {}
 
-  public CompanionAppliance(Setup setup) {
+  public CompanionService(Setup setup) {
     this.setup = setup;
     tracker =
         new ClusterTracker(
@@ -186,7 +186,7 @@ public final class CompanionAppliance implements NodeService {
         WarningCode.MEMBER_UNREACHABLE.all(MemberReport.unreachable(last.members(), false, false)),
         last.view().alarms(),
         WarningCode.DATABASE_SPACE.all(
-            space().filter(SpaceView::nearlyFull).map(CompanionAppliance::nearlyFull)),
+            space().filter(SpaceView::nearlyFull).map(CompanionService::nearlyFull)),
         WarningCode.CERTIFICATE.all(
             last.certificates().stream()
                 .filter(each -> !each.problem().isEmpty())

@@ -16,27 +16,27 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
- * Ensures that at most one appliance runs on a data directory. The kernel releases the lock when
+ * Ensures that at most one e2d process runs on a data directory. The kernel releases the lock when
  * the process ends in any way, so only the lock decides. The process record beside it has the
  * process ID for messages.
  */
-public final class ApplianceLock implements AutoCloseable {
+public final class ProcessLock implements AutoCloseable {
   private final NodeFiles files;
   private final FileChannel channel;
 
-  private ApplianceLock(NodeFiles files, FileChannel channel) {
+  private ProcessLock(NodeFiles files, FileChannel channel) {
     this.files = files;
     this.channel = channel;
   }
 
   /**
-   * Checks whether an appliance runs, without creating any file.
+   * Checks whether an e2d process runs, without creating any file.
    *
    * @throws E2dException PRECONDITION_FAILED if one runs, STORAGE_UNUSABLE if that cannot be
    *     determined
    */
   public static void requireFree(NodeFiles files) throws E2dException {
-    Path file = files.applianceLock();
+    Path file = files.e2dLock();
     if (!Files.exists(file)) {
       requireNoneLeft(files);
       return;
@@ -49,17 +49,17 @@ public final class ApplianceLock implements AutoCloseable {
   }
 
   /**
-   * If the data directory was removed under a running appliance, its lock is on a file without a
+   * If the data directory was removed under a running e2d process, its lock is on a file without a
    * name.
    */
   private static void requireNoneLeft(NodeFiles files) throws E2dException {
-    for (ProcessHandle appliance : NodeProcesses.appliances(files)) {
+    for (ProcessHandle e2d : NodeProcesses.e2dProcesses(files)) {
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           "launcher.lock",
           files.home().toString(),
           "e2d (process "
-              + appliance.pid()
+              + e2d.pid()
               + ") still runs for "
               + files.dataDir()
               + ", whose files were deleted; bin/stop stops it");
@@ -69,21 +69,20 @@ public final class ApplianceLock implements AutoCloseable {
   /**
    * Creates the node's directory, takes the lock and writes the record of this process.
    *
-   * @throws E2dException PRECONDITION_FAILED if another appliance holds the lock, STORAGE_UNUSABLE
-   *     if the disk fails
+   * @throws E2dException PRECONDITION_FAILED if another e2d process holds the lock,
+   *     STORAGE_UNUSABLE if the disk fails
    */
-  public static ApplianceLock acquire(NodeFiles files) throws E2dException {
+  public static ProcessLock acquire(NodeFiles files) throws E2dException {
     FileChannel channel = null;
     try {
       createDirectories(files);
       channel =
-          FileChannel.open(
-              files.applianceLock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileChannel.open(files.e2dLock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       lock(files, channel);
       ProcessRecord.of(ProcessHandle.current().pid())
           .orElseThrow(() -> new IOException("cannot find this process in the process table"))
-          .write(files.appliancePid());
-      return new ApplianceLock(files, channel);
+          .write(files.e2dPid());
+      return new ProcessLock(files, channel);
     } catch (IOException e) {
       closeAfter(channel, e);
       throw unusable(
@@ -115,9 +114,7 @@ public final class ApplianceLock implements AutoCloseable {
     }
     if (lock == null) {
       String who =
-          ProcessRecord.read(files.appliancePid())
-              .map(r -> " (process " + r.pid() + ")")
-              .orElse("");
+          ProcessRecord.read(files.e2dPid()).map(r -> " (process " + r.pid() + ")").orElse("");
       throw new E2dException(
           ErrorCode.PRECONDITION_FAILED,
           "launcher.lock",
@@ -149,7 +146,7 @@ public final class ApplianceLock implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try {
-      Files.deleteIfExists(files.appliancePid());
+      Files.deleteIfExists(files.e2dPid());
     } finally {
       channel.close();
     }

@@ -16,35 +16,35 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import sh.crit.e2d.testkit.osgi.CommandHeaders;
 
-/** An unpacked appliance with this repository's feature files and the jars of the test. */
-public final class TestAppliance {
+/** An unpacked e2d process with this repository's feature files and the jars of the test. */
+public final class TestInstallation {
   private static final Pattern BUNDLE =
       Pattern.compile("\"id\": \"([^:\"]+):([^:\"]+):(\\$[^\"]+)\"");
   private static final List<Path> CLASS_PATH =
       Stream.of(System.getProperty("java.class.path").split(":", -1)).map(Path::of).toList();
 
-  private final ApplianceLayout layout;
+  private final InstallLayout layout;
 
-  public TestAppliance(Path home) throws IOException {
-    layout = ApplianceLayout.at(CommandHeaders.install(home));
+  public TestInstallation(Path home) throws IOException {
+    layout = InstallLayout.at(CommandHeaders.install(home));
     emptyModes(layout);
     Files.createDirectories(layout.plugins());
     Files.createDirectories(layout.bundle("x", "1").getParent());
   }
 
-  static void emptyModes(ApplianceLayout layout) throws IOException {
+  static void emptyModes(InstallLayout layout) throws IOException {
     for (Mode mode : Mode.values()) {
       Files.createDirectories(layout.feature(mode).getParent());
       Files.writeString(layout.feature(mode), "{\"id\": \"g:mode:1\"}");
     }
   }
 
-  public ApplianceLayout layout() {
+  public InstallLayout layout() {
     return layout;
   }
 
   /** Copies a feature of the repository, with the versions of the test's class path. */
-  public TestAppliance feature(String name) throws IOException {
+  public TestInstallation feature(String name) throws IOException {
     String text = Files.readString(Path.of("../../features", name + ".json"));
     Matcher bundles = BUNDLE.matcher(text);
     StringBuilder filtered = new StringBuilder();
@@ -84,7 +84,7 @@ public final class TestAppliance {
   /**
    * A feature with one bundle, whose activator is on the test's class path. The bundle is optional.
    */
-  public TestAppliance activated(String name, Class<?> activator) throws IOException {
+  public TestInstallation activated(String name, Class<?> activator) throws IOException {
     Manifest manifest = new Manifest();
     Attributes main = manifest.getMainAttributes();
     main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
