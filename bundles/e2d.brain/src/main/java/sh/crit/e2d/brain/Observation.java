@@ -46,7 +46,7 @@ public record Observation(
     return !etcd.measurements().equals(Measurements.NONE);
   }
 
-  /** Only failures that a user of etcd for this node would mend name this key. */
+  /** Only failures that a user of etcd for this node would fix name this key. */
   private static final String USER_KEY = "etcd.user";
 
   /**

@@ -58,7 +58,7 @@ public record Rollout(
   /** Nothing can be done yet, for the reason in this line. */
   public record Defer(String line) implements Move {}
 
-  /** Evicts a pod, which Kubernetes then makes anew. */
+  /** Evicts a pod, which Kubernetes then makes again. */
   public record Replace(Pod pod) implements Move {}
 
   /** Removes the member of a pod that is not wanted any more. */

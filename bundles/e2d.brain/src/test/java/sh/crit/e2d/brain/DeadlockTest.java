@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 
-/** An etcd whose database stands still, while Raft goes on voting. */
+/** An etcd whose database is stalled, while Raft goes on voting. */
 class DeadlockTest {
   private static final String RESTART = "save a stack dump of the hung etcd and restart it";
 

@@ -68,7 +68,7 @@ class OwnCertificatesTest {
   }
 
   @Test
-  void aPairThatWasMovedAwayIsMadeAnew() throws Exception {
+  void aPairThatWasMovedAwayIsMadeAgain() throws Exception {
     Files.createDirectories(dataDir.resolve("member"));
     Path home = Files.createDirectories(dataDir.resolve("e2d"));
     String options = "--cert-file=%1$s/server.crt%n--peer-cert-file=%1$s/peer.crt%n";

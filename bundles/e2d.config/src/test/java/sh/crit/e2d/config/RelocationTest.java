@@ -178,7 +178,7 @@ class RelocationTest {
   }
 
   @Test
-  void ownCertificatesAreIssuedAnewWhereTheKeyOfTheCaIsThere() throws Exception {
+  void ownCertificatesAreIssuedAgainWhereTheKeyOfTheCaIsThere() throws Exception {
     String pairs =
         "caCert: own-ca.crt, serverCert: own-server.crt, serverKey: own-server.key, peerCert: own-peer.crt, peerKey: own-peer.key";
 

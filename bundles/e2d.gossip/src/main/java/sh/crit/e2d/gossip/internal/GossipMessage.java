@@ -83,7 +83,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           .registerTypeAdapter(MEASUREMENTS, measurements())
           .create();
 
-  /** Java looks them up anew at each call, which takes longer than to parse a message. */
+  /** Java looks them up again at each call, which takes longer than to parse a message. */
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {
         @Override

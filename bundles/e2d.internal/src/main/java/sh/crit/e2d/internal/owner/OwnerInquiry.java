@@ -34,7 +34,7 @@ final class OwnerInquiry {
     return number != 0;
   }
 
-  /** The owner may have been unable to answer, so its time begins anew. */
+  /** The owner may have been unable to answer, so its time begins again. */
   void restart() {
     open = Optional.empty();
   }

@@ -45,7 +45,7 @@ public final class Loop implements AutoCloseable {
   /** The patience for turns that may take any time, such as a wait for the next connection. */
   public static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
-  /** Fewer failures in a row happen while a bundle is replaced, and the next turn mends them. */
+  /** Fewer failures in a row happen while a bundle is replaced, and the next turn fixes them. */
   private static final int FAILURES = 3;
 
   private static final long WITHOUT_MEMORY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -319,7 +319,7 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** One line for each loop of this process that stands still or keeps failing. */
+  /** One line for each loop of this process that is stalled or keeps failing. */
   public static List<String> problems() {
     return all().stream().flatMap(loop -> loop.problem().stream()).distinct().sorted().toList();
   }
@@ -331,12 +331,12 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Interrupts each turn of this process that stands still and waits for another thread, so that
-   * its loop goes on with the next one. Core calls this every few seconds.
+   * Interrupts each turn of this process that is stalled and waits for another thread, so that its
+   * loop goes on with the next one. Core calls this every few seconds.
    *
    * <p>A turn has to be found so by two calls, because after a pause of the whole machine every
-   * turn seems to stand still. A thread that computes or waits for a disk is left alone: an
-   * interrupt would not end that, but close the file under it.
+   * turn seems to stall. A thread that computes or waits for a disk is left alone: an interrupt
+   * would not end that, but close the file under it.
    */
   public static void interruptStuck() {
     all().forEach(Loop::interruptIfStuck);

@@ -58,7 +58,7 @@ public final class RestoreMeter implements Consumer<String> {
     this.begun = nanos.getAsLong();
   }
 
-  /** Returns one whose clock stands still, so that it only passes on the lines that it is given. */
+  /** Returns one whose clock is stalled, so that it only passes on the lines that it is given. */
   public static RestoreMeter untimed(Consumer<String> lines) {
     return new RestoreMeter("", "", lines, () -> 0);
   }

@@ -11,7 +11,7 @@ import sh.crit.e2d.internal.cluster.Measurements;
  */
 @FunctionalInterface
 public interface MeasurementSource {
-  /** The latest figures. Returns at once, also while the disk stands still. */
+  /** The latest figures. Returns at once, also while the disk is stalled. */
   Measurements measurements();
 
   /**

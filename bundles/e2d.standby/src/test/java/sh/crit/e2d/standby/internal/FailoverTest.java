@@ -359,9 +359,9 @@ class FailoverTest {
     primary.store.cutFrom.clear();
     PreparedOperation plan = plan(true, "ignored because of --force: node other is paused");
     primary.store.cutFrom.add(standby);
-    long mended = world.millis() + 5000;
+    long fixed = world.millis() + 5000;
     world.every(() -> {
-      primary.store.cutFrom.removeIf(any -> world.millis() > mended);
+      primary.store.cutFrom.removeIf(any -> world.millis() > fixed);
       return Duration.ofSeconds(1);
     });
 
@@ -369,7 +369,7 @@ class FailoverTest {
   }
 
   @Test
-  void aFullStandbyTakesOverNotEvenByForceAndMendsItself() throws E2dException {
+  void aFullStandbyTakesOverNotEvenByForceAndFixesItself() throws E2dException {
     world.pass(20_000);
     PreparedOperation earlier = plan(true, "maximum data loss");
     world.mutant = SimMutant.KEEPS_ITS_HISTORY;

@@ -119,7 +119,7 @@ final class SimMachine {
     return planning && world.mutant == mutant;
   }
 
-  /** Whether its loop for stores stands still, because it waits for all that runs now. */
+  /** Whether its loop for stores is stalled, because it waits for all that runs now. */
   boolean isStalled() {
     return loops.get(1).isBusySince(world.millis() - 1000);
   }

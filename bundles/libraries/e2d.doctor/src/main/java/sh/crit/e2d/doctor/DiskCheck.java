@@ -29,7 +29,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  * Thread-safe.
  *
  * <p>A file system in memory is a warning. The check fails if the median is half of etcd's
- * heartbeat interval or more, or if the disk is not mounted, cannot be written, or stands still.
+ * heartbeat interval or more, or if the disk is not mounted, cannot be written, or is stalled.
  */
 public final class DiskCheck {
   private static final int SYNCS = 200;
@@ -52,7 +52,7 @@ public final class DiskCheck {
     this.timers = timers;
   }
 
-  /** Returns within seconds, also if the disk stands still. */
+  /** Returns within seconds, also if the disk is stalled. */
   public Finding run(String node) {
     try {
       return measurement(node).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -71,7 +71,7 @@ public final class DiskCheck {
     }
   }
 
-  /** Callers share one that is under way, so a disk that stands still holds only one thread. */
+  /** Callers share one that is under way, so a disk that is stalled holds only one thread. */
   private synchronized Future<Finding> measurement(String node) {
     if (last == null || last.isDone()) {
       FutureTask<Finding> next = new FutureTask<>(() -> measure(node));

@@ -48,7 +48,7 @@ import sh.crit.e2d.testkit.room.Slots;
 /**
  * The packed chart with helm 3 and 4, and a real API server that enforces the restricted Pod
  * Security Standard. No pod runs. With {@code -De2d.manual.write}, the manifest of the manual is
- * written anew.
+ * written again.
  */
 @Tag("long")
 @Slots(Slots.CPU)

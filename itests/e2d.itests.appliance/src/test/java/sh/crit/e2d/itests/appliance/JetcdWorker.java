@@ -50,7 +50,7 @@ public final class JetcdWorker {
     }
   }
 
-  /** Begins anew only when jetcd has reported a failure. */
+  /** Begins again only when jetcd has reported a failure. */
   private void watch() {
     if (!watching.get()) {
       watcher.ifPresent(Watch.Watcher::close);

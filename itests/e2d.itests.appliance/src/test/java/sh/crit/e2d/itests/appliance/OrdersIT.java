@@ -249,7 +249,7 @@ class OrdersIT {
 
   @Test
   @Order(8)
-  void aMemberIsRemovedAfterABackupOnAnyNodeAndJoinsAnew() {
+  void aMemberIsRemovedAfterABackupOnAnyNodeAndJoinsAgain() {
     Node follower = follower();
     Node leader = cluster.leader();
     Node other =

@@ -43,7 +43,7 @@ class VersionsIT {
     String settings = "etcd: {binary: %s}%n".formatted(way.get(0));
     try (ThreeNodes cluster = new ThreeNodes(dir, settings)) {
       cluster.form();
-      joinAnew(cluster.all().get(2));
+      joinAgain(cluster.all().get(2));
       cluster.assertWhole();
       History history = new History();
       List<EtcdConnection> members = cluster.connect(Access.OPEN);
@@ -88,7 +88,7 @@ class VersionsIT {
   }
 
   /** As a learner at first: some versions forget later that a member was promoted. */
-  private static void joinAnew(Node node) {
+  private static void joinAgain(Node node) {
     node.powerOff();
     Trees.delete(node.files().member());
     node.run();

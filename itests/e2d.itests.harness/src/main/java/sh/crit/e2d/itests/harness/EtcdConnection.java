@@ -42,7 +42,7 @@ public final class EtcdConnection implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** It does not grow, so that a stream which nobody reads soon stands still. */
+  /** It does not grow, so that a stream which nobody reads soon is stalled. */
   private static final int WINDOW_BYTES = 256 * 1024;
 
   private final int port;

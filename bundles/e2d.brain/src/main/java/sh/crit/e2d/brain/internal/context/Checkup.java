@@ -118,7 +118,7 @@ public final class Checkup {
         >= quorum();
   }
 
-  /** The voters whose databases stand still, if the others are no quorum without them. */
+  /** The voters whose databases stall, if the others are no quorum without them. */
   public List<MeasuredNode> neededForTheirVotes() {
     return nodes.stream().filter(MeasuredNode::votes).count() >= quorum()
         ? List.of()

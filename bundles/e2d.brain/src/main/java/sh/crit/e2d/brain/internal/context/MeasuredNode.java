@@ -105,7 +105,7 @@ public record MeasuredNode(
             >= BEHIND_MILLIS;
   }
 
-  /** Whether its database stands still, while Raft goes on voting and writing its log. */
+  /** Whether its database is stalled, while Raft goes on voting and writing its log. */
   public boolean onlyVotes() {
     return running
         && isVoter()

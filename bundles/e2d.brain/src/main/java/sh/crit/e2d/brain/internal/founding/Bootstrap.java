@@ -280,11 +280,11 @@ public final class Bootstrap {
     return BackupChoice.waitForAnnouncements(context, list)
         .or(() -> BackupChoice.untilReadable(context, list))
         .orElseGet(() ->
-            proposeAnew(
+            proposeAgain(
                 context, Math.max(highest, own.map(Ballot::number).orElse(0L)) + 1, list, builder));
   }
 
-  private static Decision proposeAnew(
+  private static Decision proposeAgain(
       RuleContext context, long number, List<Ballot.InitialMember> list, DecisionBuilder builder) {
     String backup = BackupChoice.wanted(context);
     Ballot next =

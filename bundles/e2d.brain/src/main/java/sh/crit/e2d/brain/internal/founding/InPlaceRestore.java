@@ -263,9 +263,9 @@ public final class InPlaceRestore {
 
   private static boolean movedDataAside(NodeInfo peer, String member, InPlaceRestoreRecord own) {
     boolean empty = peer.data().isAbsent();
-    boolean anew = peer.data().isIntact() && !holds(peer.data(), own);
+    boolean again = peer.data().isIntact() && !holds(peer.data(), own);
     return MemberUrls.isSame(peer.peerUrl(), member)
-        && (empty || anew || promisesInstead(peer, own));
+        && (empty || again || promisesInstead(peer, own));
   }
 
   /** A node promises the new cluster only after it has moved the old data aside. */

@@ -14,7 +14,7 @@ import sh.crit.e2d.internal.cluster.Member;
 
 /**
  * Takes the local member out of the cluster when the majority contradicts its data (situation 26).
- * The rules for a removed member then move the data aside and join anew. Only this node's own
+ * The rules for a removed member then move the data aside and join again. Only this node's own
  * comparison counts, because membership never changes on gossip alone.
  *
  * <p>The member stays for as long as the quorum needs it, or another node is joining. If a spare

@@ -17,7 +17,7 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.Member;
 
 /**
- * Gives up the leadership of the local etcd while its database stands still or is far behind
+ * Gives up the leadership of the local etcd while its database is stalled or is far behind
  * (situation 23). Such a leader renews no lease, and revokes each one when its time is up. So this
  * cannot wait until the cause is known, or until gossip has told a successor.
  *

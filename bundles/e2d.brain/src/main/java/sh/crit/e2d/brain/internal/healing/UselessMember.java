@@ -35,7 +35,7 @@ public final class UselessMember {
 
   private UselessMember() {}
 
-  /** An etcd that runs after its crashes may be mended, and be loading or serving. */
+  /** An etcd that runs after its crashes may be fixed, and be loading or serving. */
   private static boolean isUseless(Checkup checkup, MeasuredNode node) {
     return node.isStalled()
         || node.isBehind()

@@ -78,7 +78,7 @@ final class YamlEditor {
   private void setEntries(Map<String, String> before, Map<String, String> wanted) {
     Optional<Place> other =
         exact(sections).filter(place -> !(place.value() instanceof MappingNode));
-    // Entries of the form name=value are written anew as a mapping.
+    // Entries of the form name=value are written again as a mapping.
     other.ifPresent(place -> clear(sections));
     wanted.forEach((name, value) -> {
       if (other.isPresent() || !value.equals(before.get(name))) {

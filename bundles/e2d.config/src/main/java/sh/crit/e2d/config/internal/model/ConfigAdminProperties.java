@@ -69,7 +69,7 @@ public final class ConfigAdminProperties {
     // The endpoint is only for the service of snapshot.file: a copy may go to the other one.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
-    // Nothing reads it. Another endpoint is another store, so backups must begin anew.
+    // Nothing reads it. Another endpoint is another store, so backups must begin again.
     put(Pid.SNAPSHOT, "storeEndpoint", from.get(Keys.S3_ENDPOINT));
     if (from.isCompanion()) {
       putCompanion(from);

@@ -155,7 +155,7 @@ public final class CertificateValues {
     return Optional.empty();
   }
 
-  /** A pair that was moved away is made anew, as long as etcd was last started with one. */
+  /** A pair that was moved away is made again, as long as etcd was last started with one. */
   private static boolean hadPair(NodeFiles files, Path certificate) {
     try {
       return Files.exists(certificate)

@@ -73,7 +73,7 @@ class LiveUpdateTest {
     assertEquals(fresh, update.inForce());
   }
 
-  /** A socket that takes no connections of the new family has to be opened anew. */
+  /** A socket that takes no connections of the new family has to be opened again. */
   @Test
   void addressOfTheOtherFamilyWaits() {
     Configuration fresh = Loading.valid("host: fd00::1");

@@ -28,7 +28,7 @@ final class AccessMistakes {
 
   private AccessMistakes() {}
 
-  /** Returns the cause if that is the certificate or the login, which waiting does not mend. */
+  /** Returns the cause if that is the certificate or the login, which waiting does not fix. */
   static Optional<String> of(E2dException failure) {
     String text = failure.getMessage();
     for (Map.Entry<String, String> known : HANDSHAKES) {

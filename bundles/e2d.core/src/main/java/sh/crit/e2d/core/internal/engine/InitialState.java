@@ -38,7 +38,7 @@ record InitialState(
             ? Optional.empty()
             : Optional.of(DataPoller.inspect(parts.data()));
     if (data.isPresent() && isTemplate(config, saved, data.get()) && parts.data().isUnused()) {
-      return anew(config, parts);
+      return again(config, parts);
     }
     NodeState named = named(config, saved, data);
     if (!named.equals(saved)) {
@@ -66,7 +66,7 @@ record InitialState(
    * Begins as a node that has never run; data that nobody wrote to has nothing to lose. After a
    * crash in between, the data is found again.
    */
-  private static InitialState anew(EngineConfig config, EngineParts parts) throws E2dException {
+  private static InitialState again(EngineConfig config, EngineParts parts) throws E2dException {
     NodeState fresh = named(config, NodeState.NEW, Optional.empty());
     parts.store().save(fresh);
     Path aside = parts.data().moveAside("template");

@@ -210,7 +210,7 @@ public final class CurrentCluster {
         .toList();
   }
 
-  /** A member whose disk stands still tells its status, but is of no use to a quorum. */
+  /** A member whose disk is stalled tells its status, but is of no use to a quorum. */
   private boolean keepsUp(Member member) {
     try {
       return client.read(member.clientUrls(), READ).clusterId() == reading.clusterId();

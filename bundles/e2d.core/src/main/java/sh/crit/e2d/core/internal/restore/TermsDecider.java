@@ -70,7 +70,7 @@ record TermsDecider(
 
   /**
    * The nodes keep their password only in a restore that somebody has ordered, as one of previous
-   * users always is. Otherwise a secret that was generated anew would lock out the clients.
+   * users always is. Otherwise a secret that was generated again would lock out the clients.
    */
   private String agreedLogin(
       Ballot ballot, RestoreSurvey.Result known, List<NodeInfo> initialMembers) {

@@ -111,7 +111,7 @@ public final class HealthReport {
         state.running() ? "pid " + state.pid() : "the local etcd is stopped");
   }
 
-  /** Passes, because all nodes may share the file, and no restart by a supervisor mends that. */
+  /** Passes, because all nodes may share the file, and no restart by a supervisor fixes that. */
   private HealthChecksView.Check flags() {
     return new HealthChecksView.Check(
         "etcd-flags",

@@ -53,7 +53,7 @@ class ClientRegisterTest implements ClientRegister.SharedList {
     return true;
   }
 
-  /** Starts a node anew, with its file. */
+  /** Starts a node again, with its file. */
   private ClientRegister node(String name) throws E2dException {
     ClientRegister node =
         new ClientRegister(

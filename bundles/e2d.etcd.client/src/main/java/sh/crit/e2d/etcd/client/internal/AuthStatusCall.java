@@ -16,8 +16,8 @@ import sh.crit.e2d.internal.etcd.data.Lineage;
 /**
  * etcd's method {@code AuthStatus}, which jetcd's protocol file is too old to contain.
  *
- * <p>A companion uses it although etcd passes the call through its log, because a member's file
- * stands still while that member is down.
+ * <p>A companion uses it although etcd passes the call through its log, because a member's file is
+ * stalled while that member is down.
  */
 final class AuthStatusCall {
 

@@ -33,7 +33,7 @@ import sh.crit.e2d.transport.EtcdUser;
  * call that is given up resets its connection, which must not end a defragmentation or a backup.
  *
  * <p>A client that has lost its connection is replaced, because gRPC would wait up to two minutes
- * before it connects again. The new one resolves the name and reads the PEM files anew.
+ * before it connects again. The new one resolves the name and reads the PEM files again.
  */
 public final class ChannelPool implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ChannelPool.class);

@@ -30,7 +30,7 @@ import sh.crit.e2d.transport.EtcdUser;
  * etcd's user root, with a password from a file. Safe for use by several threads.
  *
  * <p>Once authentication is enabled, the file never changes the password in etcd: a secret that was
- * generated anew by mistake would lock out every client that logs in as root.
+ * generated again by mistake would lock out every client that logs in as root.
  *
  * <p>If only the file has changed, or it is gone, the node goes on with the previous password until
  * it restarts, and warns. If the file is missing or empty at the start, the node refuses to start.

@@ -7,8 +7,8 @@ import sh.crit.e2d.common.bbolt.CorruptDataException;
 
 /**
  * Reads a database that etcd is writing to. It takes no lock: it reads in batches of less than a
- * millisecond, and repeats a batch during which etcd has committed. Each batch opens the file anew,
- * because a defragmentation or a snapshot of the leader replaces it.
+ * millisecond, and repeats a batch during which etcd has committed. Each batch opens the file
+ * again, because a defragmentation or a snapshot of the leader replaces it.
  */
 public final class LiveFile {
   private static final int BATCH_BYTES = 256 << 10;

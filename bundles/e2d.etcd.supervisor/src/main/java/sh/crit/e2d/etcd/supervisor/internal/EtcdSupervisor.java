@@ -200,7 +200,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
     Optional<ProcessHandle> process = ProcessHandle.of(state().pid());
     if (binaryManager.difference().wanted().stream()
         .anyMatch(line -> line.matches("(with(out)? --|etcd\\.binary: |with the address ).*"))) {
-      // The next start must get the new flags, which may mend what keeps etcd from being restarted.
+      // The next start must get the new flags, which may fix what keeps etcd from being restarted.
       restart.delete();
     } else if (binary.isPresent() && process.isPresent()) {
       restart.write(

@@ -40,7 +40,7 @@ public final class KeptVersion {
       return;
     }
     try {
-      // etcd raises a cluster's version only by one step, but determines a missing one anew.
+      // etcd raises a cluster's version only by one step, but determines a missing one again.
       if (!Lineage.isDowngrade(own, List.of(version))) {
         BucketEraser.empty(data.database(), "cluster");
         DurableFile.sync(data.database());

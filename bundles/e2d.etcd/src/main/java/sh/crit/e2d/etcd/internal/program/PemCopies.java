@@ -14,7 +14,7 @@ import sh.crit.e2d.transport.tls.PemFile;
 
 /**
  * Copies of the PEM files that etcd could not read: it is a Go program and reads less than this e2d
- * process. Files that it can read have no copy. etcd reads certificates and keys anew for each
+ * process. Files that it can read have no copy. etcd reads certificates and keys again for each
  * connection, so the copies follow their originals.
  */
 public final class PemCopies {

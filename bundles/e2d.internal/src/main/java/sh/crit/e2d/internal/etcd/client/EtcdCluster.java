@@ -65,8 +65,8 @@ public interface EtcdCluster {
   void moveLeader(List<String> endpoints, long memberId, Duration deadline) throws E2dException;
 
   /**
-   * The same for a leader whose database may stand still, so that it tells no status. It hands over
-   * all the same, unless it has to look up a user first.
+   * The same for a leader whose database may stall, so that it tells no status. It hands over all
+   * the same, unless it has to look up a user first.
    */
   void handOver(String leader, long memberId, Duration deadline) throws E2dException;
 

@@ -50,8 +50,8 @@ public interface EtcdProcess {
   void abort() throws E2dException;
 
   /**
-   * Lets the process stand still for a time, and returns when it runs again. It continues also if
-   * e2d ends meanwhile.
+   * Lets the process stall for a time, and returns when it runs again. It continues also if e2d
+   * ends meanwhile.
    *
    * @throws E2dException FAILED if that is not possible
    */

@@ -79,7 +79,7 @@ public record KnownLeases(List<Lease> leases, boolean complete, boolean strict) 
     }
 
     /**
-     * Whether it is granted anew if the data lacks it, or has it with keys that it has given up.
+     * Whether it is granted again if the data lacks it, or has it with keys that it has given up.
      */
     public boolean livesWithoutKeys() {
       return fate == Fate.ALIVE && fits(0);

@@ -187,7 +187,7 @@ final class CopyKeeper implements AutoCloseable {
     previous.ifPresent(BackupCopy::close);
   }
 
-  /** Frees the copy and the watch. A later turn begins anew. */
+  /** Frees the copy and the watch. A later turn begins again. */
   @Override
   public void close() {
     endWatch();

@@ -52,7 +52,7 @@ public final class DeletionMonitor implements MassDeletions, RecordListener {
 
   private static final long SECOND_JUMP = 100_000;
 
-  /** For how long a lower revision is taken for that of a member that gets its data anew. */
+  /** For how long a lower revision is taken for that of a member that gets its data again. */
   private static final Duration CATCHING_UP = Duration.ofMinutes(5);
 
   /** A deletion may have happened this long before a look that did not find it in the file. */

@@ -66,7 +66,7 @@ final class LeasedKeys {
     size++;
   }
 
-  /** The hashes after a freed slot are placed anew, because a search would stop at the gap. */
+  /** The hashes after a freed slot are placed again, because a search would stop at the gap. */
   private boolean remove(long hash) {
     int freed = slot(hash);
     if (slots[freed] == 0) {

@@ -259,7 +259,7 @@ final class KeyWriter {
     }
   }
 
-  /** An attempt without an answer may be repeated, because it reads the keys anew. */
+  /** An attempt without an answer may be repeated, because it reads the keys again. */
   private EtcdKeys.Outcome patientAttempt(List<Write> open) throws E2dException {
     for (int failures = 1; ; failures++) {
       try {

@@ -19,7 +19,7 @@ import sh.crit.e2d.keyspace.internal.undelete.ApiObject.Origin;
  * Judges what --overwrite does to the objects that exist, and refuses what would delete any.
  *
  * <p>An operation is refused if it would replace a claim, a volume or a volume snapshot that was
- * created anew or bound since; change the UID of a pod or of an owner; or write a version that was
+ * created again or bound since; change the UID of a pod or of an owner; or write a version that was
  * being deleted or whose owner is gone. It is also refused if it would lower replicas, a history
  * limit or a Job's time to live, also through an autoscaler; take back the spec of a CRD with newer
  * objects, or of a controller whose pods or operator own claims; or take back a Service's type

@@ -73,7 +73,7 @@ final class GrowthWarning {
     return line.isPresent() || space.filter(each -> isScarce(each) || isFlooded(each)).isPresent();
   }
 
-  /** Words the warning anew, which may take a count. One thread at a time may call this. */
+  /** Words the warning again, which may take a count. One thread at a time may call this. */
   void update(Optional<SpaceView> space) {
     try {
       if (space.filter(this::isFlooded).isPresent()) {

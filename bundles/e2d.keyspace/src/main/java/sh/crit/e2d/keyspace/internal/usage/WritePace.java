@@ -96,7 +96,7 @@ final class WritePace implements RecordListener {
     return periods;
   }
 
-  /** A follower that stands still knows nothing of the present. */
+  /** A follower that is stalled knows nothing of the present. */
   private List<Mark> current() {
     List<Mark> all = marks;
     boolean stale =

@@ -247,7 +247,7 @@ public final class PastBench implements AutoCloseable {
     Files.writeString(files().restoreMarker(), "{\"backup\":\"" + backup + "\"}");
   }
 
-  /** Starts the same cluster anew without its data, so that its revisions are used again. */
+  /** Starts the same cluster again without its data, so that its revisions are used again. */
   void goBack() throws IOException {
     etcd.close();
     FileTree.delete(etcd.dataDir);

@@ -47,7 +47,7 @@ class ObjectSafetyTest {
     k.nextRoot();
   }
 
-  private static void createAnew(String key) {
+  private static void createAgain(String key) {
     k.put(key, object("old", "", ""));
     k.mark();
     k.delete(key);
@@ -71,7 +71,7 @@ class ObjectSafetyTest {
 
   @Test
   void anOwnerKeepsItsUidAlsoIfItsDependentCameAfterThePlan() throws E2dException {
-    createAnew(SETTINGS);
+    createAgain(SETTINGS);
     k.plan(OVERWRITE);
     k.put("x.io/widgets/n/w", object("w", ownedBy("ConfigMap", "settings", "new"), ""));
     k.assertSays(
@@ -81,14 +81,14 @@ class ObjectSafetyTest {
 
   @Test
   void anOwnerOfTheWholeClusterIsFollowedIntoAllNamespaces() {
-    createAnew("x.io/tenants/t");
+    createAgain("x.io/tenants/t");
     k.put("pods/far/p", object("p", ownedBy("Tenant", "t", "new"), ""));
     k.assertRefused(OVERWRITE, "would delete «~pods/far/p»");
   }
 
   @Test
   void anOwnerIsFollowedIntoTheRootOfAnotherApiServer() {
-    createAnew(SETTINGS);
+    createAgain(SETTINGS);
     String root = k.root;
     k.root = "/aggregated/";
     k.put("pods/n/p", object("p", ownedBy("ConfigMap", "settings", "new"), ""));
@@ -114,9 +114,9 @@ class ObjectSafetyTest {
 
   @Test
   void aPodAndAnAccountWithATokenKeepTheirUids() {
-    createAnew("pods/n/p");
+    createAgain("pods/n/p");
     k.assertRefused(OVERWRITE, "would be killed");
-    createAnew("serviceaccounts/n/a");
+    createAgain("serviceaccounts/n/a");
     k.put(
         "secrets/n/t",
         object("t", "'annotations':{'kubernetes.io/service-account.uid':'new'}", ""));
@@ -126,7 +126,7 @@ class ObjectSafetyTest {
   @Test
   void anEncryptedObjectMayBelongToAnOwnerThatIsOlder() throws E2dException {
     k.put("secrets/n/before", ENCRYPTED);
-    createAnew(SETTINGS);
+    createAgain(SETTINGS);
     k.put("secrets/other/after", ENCRYPTED);
     k.assertSays(k.plan(OVERWRITE), "overwrites 1 key");
     k.put("secrets/n/after", ENCRYPTED);
@@ -274,7 +274,7 @@ class ObjectSafetyTest {
   }
 
   @Test
-  void anObjectThatIsCreatedAnewAfterThePlanChangesThePlanOrIsLeft() throws E2dException {
+  void anObjectThatIsCreatedAgainAfterThePlanChangesThePlanOrIsLeft() throws E2dException {
     k.put(SETTINGS, object("old", "", "'data':1"));
     k.mark();
     k.put(SETTINGS, object("old", "", "'data':2"));

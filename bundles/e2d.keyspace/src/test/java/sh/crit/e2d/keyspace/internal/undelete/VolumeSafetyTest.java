@@ -50,7 +50,7 @@ class VolumeSafetyTest {
   }
 
   @Test
-  void aClaimThatWasCreatedAnewIsNotReplaced() {
+  void aClaimThatWasCreatedAgainIsNotReplaced() {
     putPair("");
     k.delete(CLAIM, VOLUME);
     k.put(CLAIM, claim("c2", "v", ""));

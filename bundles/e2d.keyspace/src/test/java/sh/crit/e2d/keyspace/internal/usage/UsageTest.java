@@ -268,7 +268,7 @@ class UsageTest {
   }
 
   @Test
-  void ratesBeginAnewWhenACompactionOvertakesTheFollower() throws E2dException {
+  void ratesBeginAgainWhenACompactionOvertakesTheFollower() throws E2dException {
     pass(5);
     put(2, 1, i -> "a" + i);
     put(2, 1, i -> "a" + i);

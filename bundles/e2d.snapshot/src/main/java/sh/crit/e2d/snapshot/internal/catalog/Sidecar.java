@@ -258,7 +258,7 @@ record Sidecar(Store store, BackupObjectNames names) {
   /** Old sidecars have no timeline, but record where a cluster continued from older data. */
   private static Timeline timeline(Document from) {
     if (from.timeline() == null) {
-      return from.ordered() ? Timeline.UNNUMBERED_ANEW : Timeline.UNNUMBERED;
+      return from.ordered() ? Timeline.UNNUMBERED_AGAIN : Timeline.UNNUMBERED;
     }
     return new Timeline(
         from.timeline(), from.beside(), from.follows() == null ? 0 : HexId.parse(from.follows()));

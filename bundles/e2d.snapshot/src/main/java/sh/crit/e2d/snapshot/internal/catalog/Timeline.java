@@ -27,7 +27,7 @@ public record Timeline(long number, boolean diverged, long follows) {
   static final Timeline UNNUMBERED = new Timeline(Long.MIN_VALUE, false, 0);
 
   /** Like {@link #UNNUMBERED}, for the first backup after a cluster returned to older data. */
-  static final Timeline UNNUMBERED_ANEW = new Timeline(Long.MIN_VALUE + 1, false, 0);
+  static final Timeline UNNUMBERED_AGAIN = new Timeline(Long.MIN_VALUE + 1, false, 0);
 
   /** Returns the first timeline of a store, for a cluster that was restored from another one. */
   public static Timeline first(long restoredFrom) {
@@ -74,7 +74,7 @@ public record Timeline(long number, boolean diverged, long follows) {
       boolean another =
           later != null
               && (!goesOnFrom(later, entry)
-                  || later.origin().timeline().equals(Timeline.UNNUMBERED_ANEW));
+                  || later.origin().timeline().equals(Timeline.UNNUMBERED_AGAIN));
       number -= another ? 1 : 0;
       numbered.add(entry.on(new Timeline(number, false, 0)));
       later = entry;

@@ -8,7 +8,7 @@ import java.time.Instant;
  * have passed, behind the time of a later backup.
  *
  * <p>When a clock that was more than 10 minutes ahead is corrected, a full backup is made, and the
- * restorable time begins anew. A time between the jump and that backup is refused.
+ * restorable time begins again. A time between the jump and that backup is refused.
  */
 public record WrongTimes(Listing listing, Instant now) {
   /** How far the clocks of two machines may differ. */

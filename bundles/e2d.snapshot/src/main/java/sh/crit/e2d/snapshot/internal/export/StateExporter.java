@@ -294,7 +294,7 @@ public record StateExporter(
       notes.add(
           "the stored changes end with this state, so the cluster's last writes may be missing");
     }
-    // A companion cannot ask etcd 3.4 for them, and the file that it reads may stand still.
+    // A companion cannot ask etcd 3.4 for them, and the file that it reads may stall.
     boolean unwatched =
         base.origin().authVersion() == 0 || base.origin().etcdVersion().startsWith("3.4.");
     if (point.replays() && unwatched) {

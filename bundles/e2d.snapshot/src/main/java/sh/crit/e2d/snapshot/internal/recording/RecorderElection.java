@@ -112,8 +112,8 @@ public final class RecorderElection implements BackupDuty {
   }
 
   /**
-   * A node that reads no member with a quorum lets its claim stand still, so that another one takes
-   * over. A member that is cut off still answers, but gets none of the changes.
+   * A node that reads no member with a quorum lets its claim stall, so that another one takes over.
+   * A member that is cut off still answers, but gets none of the changes.
    */
   private Duration turn() {
     MemberStatus status;

@@ -282,7 +282,7 @@ public final class RecordingCheck implements AutoCloseable {
     } else if (outage.isPresent()) {
       // Nothing is left to record, so the store cannot show that the recording works again.
       if (recording.recorded() >= seen || (!leader && isOver(outage.get().lacked, STUCK))) {
-        mended();
+        fixed();
       } else {
         restartIfStuck(outage.get());
       }
@@ -297,7 +297,7 @@ public final class RecordingCheck implements AutoCloseable {
     stored = reach;
     status.changesSeen(reach.changes());
     if (reach.changes() >= (late ? now.revision() : due.revision())) {
-      mended();
+      fixed();
     }
     if (reach.revision() >= due.revision()) {
       awaited = Optional.empty();
@@ -356,7 +356,7 @@ public final class RecordingCheck implements AutoCloseable {
     }
   }
 
-  private void mended() {
+  private void fixed() {
     if (outage.isPresent()) {
       outage = Optional.empty();
       status.changesOverdue("");
@@ -378,7 +378,7 @@ public final class RecordingCheck implements AutoCloseable {
     excused = 0;
     stored = new StoredReach(Optional.empty(), 0);
     status.changesSeen(0);
-    mended();
+    fixed();
   }
 
   private boolean isOver(Duration since, Duration time) {

@@ -386,8 +386,8 @@ public record Fetcher(
 
   private static OutputStream create(Path to, boolean gentle) throws E2dException {
     try {
-      Set<OpenOption> anew = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-      FileChannel file = FileChannel.open(to, anew, Permissions.OWNER_FILE);
+      Set<OpenOption> again = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      FileChannel file = FileChannel.open(to, again, Permissions.OWNER_FILE);
       return gentle ? new SyncingOutput(file) : Channels.newOutputStream(file);
     } catch (IOException e) {
       throw unusable(to, "cannot be created", e);

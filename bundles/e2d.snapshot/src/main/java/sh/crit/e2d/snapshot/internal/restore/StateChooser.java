@@ -29,8 +29,8 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
  * that is damaged. Without a history, it is another program's object at the published name.
  *
  * <p>A damaged backup is not offered again until this process restarts. One with another key is,
- * and so is one that the store does not serve, because that can be mended: restoring an older
- * backup instead would lose data without an operation. For the same reason nothing is offered after
+ * and so is one that the store does not serve, because that can be fixed: restoring an older backup
+ * instead would lose data without an operation. For the same reason nothing is offered after
  * changes could not be applied, or if there are {@link Doubts} about the newest state, until the
  * operator chooses one. Safe for several threads.
  */

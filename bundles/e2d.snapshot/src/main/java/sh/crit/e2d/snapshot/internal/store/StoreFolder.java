@@ -75,7 +75,7 @@ public final class StoreFolder {
     return disks.size(newest.resolveSibling(name));
   }
 
-  /** Has the store measured anew, after much was added or deleted. */
+  /** Has the store measured again, after much was added or deleted. */
   public void changed() {
     size = Optional.empty();
   }

@@ -145,7 +145,7 @@ class RestoreEndsTest {
   }
 
   @Test
-  void orMendTheStore() throws Exception {
+  void orFixTheStore() throws Exception {
     world.store.archived = name -> name.contains(second.id() + "/00000002-");
     assertEquals(Optional.empty(), restore());
     world.store.archived = name -> false;

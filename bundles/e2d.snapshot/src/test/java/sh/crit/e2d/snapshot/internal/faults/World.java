@@ -46,7 +46,9 @@ import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.spi.storage.Store;
 
-/** An etcd with a history, two stores, and nodes that forget everything when they are made anew. */
+/**
+ * An etcd with a history, two stores, and nodes that forget everything when they are made again.
+ */
 final class World {
   static final String URL = "mem://store/etcd.snapshot";
   static final String OTHER = "mem://other/etcd.snapshot";

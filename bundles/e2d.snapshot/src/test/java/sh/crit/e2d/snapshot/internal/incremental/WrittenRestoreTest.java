@@ -71,7 +71,7 @@ class WrittenRestoreTest {
   }
 
   @AfterEach
-  void mend() throws IOException {
+  void fix() throws IOException {
     Files.write(second, intact);
   }
 

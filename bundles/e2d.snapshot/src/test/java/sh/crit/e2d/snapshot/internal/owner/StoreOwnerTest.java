@@ -254,7 +254,7 @@ class StoreOwnerTest {
         "E2DSNAP\nxxxxxxxx",
         "{\"owner\":{\"cluster\":\"<b>\"}}"
       })
-  void aDamagedRecordStopsNothingAndIsWrittenAnew(String content) throws Exception {
+  void aDamagedRecordStopsNothingAndIsWrittenAgain(String content) throws Exception {
     Files.writeString(record, content);
     assertEquals(first.backup(first.node(), 101).id(), newest());
     assertEquals(Verdict.OWNER, first.turn(first.node(), DOWN));

@@ -71,7 +71,7 @@ final class RandomClients {
     return living.isEmpty() ? Optional.empty() : Optional.of(living.get(draw % living.size()));
   }
 
-  /** An ID that is in use is revoked and granted anew at once. */
+  /** An ID that is in use is revoked and granted again at once. */
   private void grant() {
     long id = IDS[random.nextInt(IDS.length)];
     model.living().stream().filter(lease -> lease.id == id).forEach(this::revoke);

@@ -97,7 +97,7 @@ class RecorderElectionTest {
     assertOnlyRecorderThroughout("b");
   }
 
-  /** A member whose disk stands still goes on naming its leader. */
+  /** A member whose disk is stalled goes on naming its leader. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1})
   void aRecorderWhoseMemberIsCutOffIsRelieved(long leader) {

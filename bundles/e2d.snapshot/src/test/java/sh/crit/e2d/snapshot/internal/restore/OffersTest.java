@@ -316,10 +316,10 @@ class OffersTest {
     assertEquals(id, node.offers().newest().orElseThrow().id());
     bench.caKey = SampleSnapshots.KEY;
     flip(bench.newest());
-    BackupNode mended = bench.node();
-    String other = mended.offers().newest().orElseThrow().id();
+    BackupNode fixed = bench.node();
+    String other = fixed.offers().newest().orElseThrow().id();
     E2dException damaged =
-        assertThrows(E2dException.class, () -> mended.offers().fetch(other, to()));
+        assertThrows(E2dException.class, () -> fixed.offers().fetch(other, to()));
     assertEquals(ErrorCode.SNAPSHOT_DAMAGED, damaged.code(), "it begins like a database");
   }
 

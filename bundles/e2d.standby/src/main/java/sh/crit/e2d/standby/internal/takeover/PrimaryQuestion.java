@@ -16,7 +16,7 @@ import sh.crit.e2d.standby.internal.state.Succession;
 import sh.crit.e2d.standby.internal.state.Succession.Stage;
 
 /**
- * Asks a primary through its store whether it lives. The standby says anew in the record that it
+ * Asks a primary through its store whether it lives. The standby says again in the record that it
  * exists, and each node of the primary answers that with a heartbeat.
  *
  * <p>A primary that is cut off from its store, or on which no e2d runs, counts as lost, even though

@@ -39,7 +39,7 @@ final class SliceQuestions implements AutoCloseable {
   private final Consumer<Match> answered;
   private final List<Gossip.Subscription> topics;
 
-  /** A disk that stands still must not take all threads that answer questions. */
+  /** A disk that is stalled must not take all threads that answer questions. */
   private final Semaphore readers = new Semaphore(2);
 
   /** How a slice of another node compares. */

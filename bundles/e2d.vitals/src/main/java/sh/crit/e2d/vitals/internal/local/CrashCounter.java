@@ -10,7 +10,7 @@ import sh.crit.e2d.internal.cluster.Measurements.Progress;
 /**
  * Counts and explains the exits of etcd that nobody asked for. One thread at a time.
  *
- * <p>The count begins anew when e2d restarts.
+ * <p>The count begins again when e2d restarts.
  */
 final class CrashCounter {
   private static final long WELL_MILLIS = 60_000;

@@ -36,7 +36,7 @@ public final class LocalMeasurements implements AutoCloseable {
   /** An etcd that waits so much for a CPU measures that wait in its syncs too. */
   private static final long STARVED_PERCENT = 50;
 
-  // A disk that stands still is a finding, and no failure of the loop that waits for it.
+  // A disk that is stalled is a finding, and no failure of the loop that waits for it.
   private final Loop diskLoop = new Loop("disk monitoring", Loop.UNLIMITED, LOG::error);
   private final Loop walLoop = new Loop("etcd sync monitoring", Loop.BRIEF, LOG::error);
   private final Loop kernelLoop = new Loop("CPU and memory monitoring", Loop.BRIEF, LOG::error);

@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStatistics.Reaction;
  * read.
  */
 final class ProgressMeter {
-  /** If the measuring itself stands still, etcd may have recovered since. */
+  /** If the measuring itself is stalled, etcd may have recovered since. */
   private static final long LIFETIME_MILLIS = 15_000;
 
   /** etcd accepts no more clients when fewer files than these are left for its own use. */

@@ -97,7 +97,7 @@ public final class DeletionAlerts {
     }
   }
 
-  /** The time matters because a cluster that was bootstrapped anew counts its revisions from 1. */
+  /** The time matters because a cluster that was bootstrapped again counts its revisions from 1. */
   private static boolean covers(Optional<Alert> alert, MassDeletionView deletion) {
     if (alert.isEmpty()) {
       return false;

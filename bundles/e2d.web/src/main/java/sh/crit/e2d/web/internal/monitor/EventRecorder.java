@@ -59,7 +59,7 @@ final class EventRecorder {
     return recordActions(nodeService, node);
   }
 
-  /** A restored cluster counts its terms anew, and its members have the previous names. */
+  /** A restored cluster counts its terms again, and its members have the previous names. */
   private void recordLeader(ClusterState cluster, long now) {
     NodeStatusView status = cluster.status();
     String leader = cluster.leader().orElseThrow().name();

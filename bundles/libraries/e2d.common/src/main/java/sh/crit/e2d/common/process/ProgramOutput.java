@@ -42,7 +42,7 @@ public record ProgramOutput(String text, boolean ended, int exitCode) {
     StringBuilder text = new StringBuilder();
     try (InputStream output = process.getInputStream()) {
       while (true) {
-        // Before the last look, because this thread may stand still while the program answers.
+        // Before the last look, because this thread may stall while the program answers.
         boolean late = System.nanoTime() - deadline > 0;
         boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         // Reads only what is there: a grandchild may keep the pipe open forever.

@@ -14,8 +14,8 @@ import sh.crit.e2d.itests.harness.EtcdConnection;
 import sh.crit.e2d.itests.harness.Waits;
 
 /**
- * Makes the database of an etcd stand still, while it goes on voting and writing its log. A backup
- * that nobody reads keeps a transaction open, and a defragmentation waits for that with all locks.
+ * Makes the database of an etcd stall, while it goes on voting and writing its log. A backup that
+ * nobody reads keeps a transaction open, and a defragmentation waits for that with all locks.
  */
 final class Deadlock {
   private static final Duration FOREVER = Duration.ofMinutes(20);

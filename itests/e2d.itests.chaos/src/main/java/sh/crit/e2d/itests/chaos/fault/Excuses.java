@@ -18,7 +18,7 @@ public final class Excuses {
   /** The situation in which a spare replaces a member. */
   public static final int USELESS_MEMBER = 25;
 
-  /** The situation in which a member joins anew because of its data. */
+  /** The situation in which a member joins again because of its data. */
   public static final int DATA_DIFFERS = 26;
 
   /** Ten seconds for another leader, and two for the clients to find a member that works. */

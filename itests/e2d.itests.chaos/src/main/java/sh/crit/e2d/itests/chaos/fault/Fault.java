@@ -27,7 +27,7 @@ public record Fault(String name, Role role, Consumer<Scene> script, Set<Trait> t
 
   /** What else is to be known before it is played. */
   public enum Trait {
-    /** Its victim has to join anew. */
+    /** Its victim has to join again. */
     TAKES_DATA,
     /** A quorum that needs its victim commits hardly anything, so nobody can join through it. */
     STALLS_QUORUM,

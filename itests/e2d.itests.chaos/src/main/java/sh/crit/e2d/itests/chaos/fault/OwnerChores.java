@@ -39,7 +39,7 @@ final class OwnerChores {
     }
   }
 
-  /** One member or each joins anew, on its machine or on a new one with a new companion. */
+  /** One member or each joins again, on its machine or on a new one with a new companion. */
   static void replace(Scene scene) {
     ChaosCluster cluster = scene.cluster();
     List<ChaosNode> all = scene.members();

@@ -7,7 +7,7 @@ import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Waits;
 
-/** Disks that are slow, stand still, or take no writes. */
+/** Disks that are slow, stall, or take no writes. */
 final class UnhealthyDisks {
   private static final int SLOW_IOPS = 10;
   private static final Duration LONG_ENOUGH_TO_ACT = Duration.ofSeconds(15);

@@ -59,7 +59,7 @@ public final class Covering {
     return rounds.stream().filter(round -> round.obstacle(setUp).isEmpty()).toList();
   }
 
-  /** Returns the set-up whose best rounds bring most. When nothing is missing, it begins anew. */
+  /** Returns the set-up whose best rounds bring most. When nothing is missing, it begins again. */
   public SetUp nextSetUp() {
     if (isComplete()) {
       missAllPairs();

@@ -232,7 +232,7 @@ public final class EtcdServer implements Raft.Outside {
     return raft != null && !stopped && !hung;
   }
 
-  /** Lets the process stand still, or continue. */
+  /** Lets the process stall, or continue. */
   public void hang(boolean hangs) {
     if (hung != hangs && !stopped) {
       world.note("n%d etcd %s", node() + 1, hangs ? "hangs" : "continues");
@@ -240,7 +240,7 @@ public final class EtcdServer implements Raft.Outside {
     }
   }
 
-  /** Lets the database stand still while Raft goes on, or continue. */
+  /** Lets the database stall while Raft goes on, or continue. */
   public void deadlock(boolean locked) {
     if (deadlocked != locked && !stopped) {
       world.note("n%d etcd %s", node() + 1, locked ? "is in a deadlock" : "leaves its deadlock");

@@ -175,7 +175,7 @@ public final class NodeControl {
   }
 
   /**
-   * The observation, after a short wait for the data, which is read anew when etcd starts or ends.
+   * The observation, after a short wait for the data, which is read again when etcd starts or ends.
    */
   public Observation seenWithData() throws E2dException {
     for (int look = 1; look < LOOKS && seen().etcd().data().value().isEmpty(); look++) {

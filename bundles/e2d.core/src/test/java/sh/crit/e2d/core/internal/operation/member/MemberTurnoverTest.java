@@ -22,7 +22,7 @@ class MemberTurnoverTest {
   }
 
   @Test
-  void eachReplacedMemberBeginsTheWaitAnew() {
+  void eachReplacedMemberBeginsTheWaitAgain() {
     turnover.note(cluster(voter(1), voter(2), voter(3)), 0);
     turnover.note(cluster(voter(2), voter(1), voter(3)), minute(1));
     assertTrue(turnover.isCalm(List.of(), minute(1)), "only the leader has changed");

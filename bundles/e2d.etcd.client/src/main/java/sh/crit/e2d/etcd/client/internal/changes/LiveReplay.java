@@ -53,7 +53,7 @@ final class LiveReplay implements Replay {
     ttls.put(lease, ttlSeconds);
   }
 
-  /** A lease that was granted anew has lost its keys before, so revoking it makes no revision. */
+  /** A lease that was granted again has lost its keys before, so revoking it makes no revision. */
   @Override
   public void regrant(long lease, long ttlSeconds) throws E2dException {
     if (keeper.has(lease) && !ttls.containsKey(lease)) {

@@ -27,7 +27,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
  * A watch of all keys that is read change by change, so it holds one change in memory however large
  * a revision is. One thread at a time.
  *
- * <p>It does not ask for fragments: etcd measures a fragment anew for each event that it adds,
+ * <p>It does not ask for fragments: etcd measures a fragment again for each event that it adds,
  * which takes minutes for some hundred thousand deletions. Only a message that exceeds etcd's limit
  * of 2 GiB is requested again in fragments.
  */
@@ -75,7 +75,7 @@ final class WatchCall implements AutoCloseable {
     return watch;
   }
 
-  /** Watches anew, from the revision after the current one. */
+  /** Watches again, from the revision after the current one. */
   void connect(boolean inFragments) throws E2dException {
     close();
     fragmented = inFragments;

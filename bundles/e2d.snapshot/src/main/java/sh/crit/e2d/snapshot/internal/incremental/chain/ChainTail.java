@@ -34,7 +34,7 @@ public final class ChainTail implements Replication.Tail {
   /** The chain of an older backup than these has ended long ago. */
   private static final int BACKUPS_SEARCHED = 3;
 
-  /** How long a chain that is behind a backup may stand still, as for a change of the leader. */
+  /** How long a chain that is behind a backup may stall, as for a change of the leader. */
   private static final Duration LATE = Duration.ofSeconds(30);
 
   private final Catalog.Opening opening;

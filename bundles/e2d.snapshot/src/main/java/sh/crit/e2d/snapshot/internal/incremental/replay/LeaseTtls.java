@@ -51,7 +51,7 @@ public final class LeaseTtls {
     }
   }
 
-  /** Corrects the leases that may have been granted anew. */
+  /** Corrects the leases that may have been granted again. */
   public void confirm(ChainRecording chain) throws E2dException {
     for (long lease : doubtful) {
       ask(lease).ifPresent(seconds -> chain.lease(lease, seconds));

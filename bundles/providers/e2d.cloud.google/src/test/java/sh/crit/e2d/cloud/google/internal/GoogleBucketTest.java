@@ -163,7 +163,7 @@ class GoogleBucketTest extends StoreContract {
   }
 
   @Test
-  void anObjectThatIsReplacedOnceWhileItIsOpenedIsReadAnew() throws Exception {
+  void anObjectThatIsReplacedOnceWhileItIsOpenedIsReadAgain() throws Exception {
     write(new byte[1], Condition.NONE);
     AtomicBoolean replaced = new AtomicBoolean();
     cloud.api.fault =

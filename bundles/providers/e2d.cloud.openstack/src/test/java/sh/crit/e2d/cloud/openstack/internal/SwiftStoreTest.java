@@ -176,7 +176,7 @@ class SwiftStoreTest {
   }
 
   @Test
-  void anObjectThatIsReplacedWhileItIsOpenedIsReadAnew() throws Exception {
+  void anObjectThatIsReplacedWhileItIsOpenedIsReadAgain() throws Exception {
     put("a", 90);
     AtomicInteger reads = new AtomicInteger();
     cloud.api.fault =

@@ -187,7 +187,7 @@ final class FileStore implements Store {
   }
 
   /**
-   * The version changes with each replacement, even if the clock stands still. It does not include
+   * The version changes with each replacement, even if the clock is stalled. It does not include
    * the device number, because nodes that share a network file system have different ones.
    */
   private StoredObject object(Path file, BasicFileAttributes found) {

@@ -28,7 +28,7 @@ public final class S3Storage implements StorageProvider {
   /** By the query of the URL. */
   private final Map<String, S3Connection> connections = new ConcurrentHashMap<>();
 
-  /** Used by the framework, anew for a changed configuration. */
+  /** Used by the framework, again for a changed configuration. */
   @Activate
   public S3Storage(S3Settings.Config config) throws E2dException {
     this(S3Settings.of(config));
