@@ -52,7 +52,7 @@
     <e2d.target>${maven.multiModuleProjectDirectory}/distribution/target</e2d.target>
     <e2d.output>${e2d.target}/quick</e2d.output>
     <!-- The file through which the JVMs of all modules share the machine: see SlotKeeper in e2d.testkit. -->
-    <e2d.test.room>${maven.multiModuleProjectDirectory}/target/test-room</e2d.test.room>
+    <e2d.test.slotFile>${maven.multiModuleProjectDirectory}/target/test-slots</e2d.test.slotFile>
     <!-- Most tests are over before the second compiler pays; modules that compute have both. -->
     <e2d.test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</e2d.test.options>
     <!-- For modules in which only the long tests compute. -->
@@ -288,7 +288,7 @@
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <e2d.etcd.dir>${e2d.etcd.dir}</e2d.etcd.dir>
-              <e2d.test.room>${e2d.test.room}</e2d.test.room>
+              <e2d.test.slotFile>${e2d.test.slotFile}</e2d.test.slotFile>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -301,11 +301,11 @@
             <excludedGroups>${e2d.test.without}</excludedGroups>
             <argLine>-Xmx${e2d.test.heap} ${e2d.test.options}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- This includes the wait for seats, and in a full run the clusters come one after the other. -->
+            <!-- This includes the wait for slots, and in a full run the clusters come one after the other. -->
             <forkedProcessTimeoutInSeconds>10800</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <e2d.etcd.dir>${e2d.etcd.dir}</e2d.etcd.dir>
-              <e2d.test.room>${e2d.test.room}</e2d.test.room>
+              <e2d.test.slotFile>${e2d.test.slotFile}</e2d.test.slotFile>
             </systemPropertyVariables>
           </configuration>
           <executions>

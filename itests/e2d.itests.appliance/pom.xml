@@ -12,7 +12,7 @@
   <name>e2d.itests.appliance</name>
   <description>Whole appliances as a user unpacks them, on several loopback addresses, with real etcd</description>
 
-  <!-- How many of them run a class at one time depends on the seats that the classes need. -->
+  <!-- How many of them run a class at one time depends on the slots that the classes need. -->
   <properties><e2d.test.forks>2C</e2d.test.forks></properties>
 
   <dependencies>

@@ -15,6 +15,8 @@ import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.internal.standby.Standbys;
+import sh.crit.e2d.standby.internal.failover.FailoverOperation;
+import sh.crit.e2d.standby.internal.failover.TakeBackOperation;
 import sh.crit.e2d.standby.internal.follow.FollowOperation;
 import sh.crit.e2d.standby.internal.follow.FollowedBackups;
 import sh.crit.e2d.standby.internal.follow.StandbyDuties;
@@ -26,8 +28,6 @@ import sh.crit.e2d.standby.internal.state.StandbyNode;
 import sh.crit.e2d.standby.internal.state.StandbyParts;
 import sh.crit.e2d.standby.internal.state.StandbySpace;
 import sh.crit.e2d.standby.internal.state.Succession;
-import sh.crit.e2d.standby.internal.takeover.FailoverOperation;
-import sh.crit.e2d.standby.internal.takeover.TakeBackOperation;
 
 /**
  * A node's part in standbys: two loops, the operations, and what is decided before etcd starts. It

@@ -43,7 +43,7 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.testkit.cloud.RealApiServer;
 import sh.crit.e2d.testkit.net.FreePorts;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * The packed chart with helm 3 and 4, and a real API server that enforces the restricted Pod

@@ -22,7 +22,7 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.testkit.cloud.FakeAws;
 import sh.crit.e2d.testkit.cloud.FakeDigitalOcean;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /** Clusters whose nodes find each other only through a cloud's API. */
 @Tag("long")

@@ -26,7 +26,7 @@ import sh.crit.e2d.testkit.cloud.FakeOpenStack;
 import sh.crit.e2d.testkit.cloud.LocalApi;
 import sh.crit.e2d.testkit.cloud.LocalApi.Told;
 import sh.crit.e2d.testkit.cloud.StorageEmulator;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /** The plugins of {@code plugins/available} in a whole appliance, as a cluster of one. */
 @Tag("long")

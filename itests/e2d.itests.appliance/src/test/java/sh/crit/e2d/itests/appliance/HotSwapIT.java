@@ -25,7 +25,7 @@ import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /** Updates and restores bundles of a cluster of three while clients write to all nodes. */
 @Tag("long")

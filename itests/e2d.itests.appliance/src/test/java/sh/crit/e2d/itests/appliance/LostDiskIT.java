@@ -25,7 +25,7 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.testkit.cloud.RealS3;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * One node backs up to a real S3 server, loses its disk and restores. That three nodes agree on

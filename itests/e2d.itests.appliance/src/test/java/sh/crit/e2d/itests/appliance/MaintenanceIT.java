@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Waits;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Clients keep their locks and lose no write to a defragmentation. {@code

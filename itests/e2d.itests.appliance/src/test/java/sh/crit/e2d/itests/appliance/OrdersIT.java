@@ -30,7 +30,7 @@ import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * The operator's orders to a cluster of three, at first without backups, then with a backup before

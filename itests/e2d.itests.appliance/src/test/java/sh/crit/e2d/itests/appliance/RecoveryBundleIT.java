@@ -26,7 +26,7 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.itests.harness.Ports;
 import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * A cluster and its store are destroyed, and a recovery bundle brings it back at other addresses.

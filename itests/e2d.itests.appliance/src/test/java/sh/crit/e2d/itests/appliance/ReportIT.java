@@ -24,7 +24,7 @@ import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Distribution;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 @Tag("long")
 @Slots(Slots.CLUSTER)

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Trees;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Three nodes that lost everything come back from the newest backup, by themselves; {@link

@@ -18,7 +18,7 @@ import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Pki;
 import sh.crit.e2d.testkit.browser.Chromium;
 import sh.crit.e2d.testkit.cloud.RealS3;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Makes the pictures of the manual from a real cluster. No build runs it; {@code

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.itests.harness.Loopback;
 import sh.crit.e2d.itests.harness.Node;
 import sh.crit.e2d.itests.harness.Ports;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /** The life of one cluster of three; each test continues where the previous one ended. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

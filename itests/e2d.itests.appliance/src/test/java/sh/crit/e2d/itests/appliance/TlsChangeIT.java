@@ -39,7 +39,7 @@ import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.net.TestPki;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * A cluster that was bootstrapped without certificates changes to mutual TLS while clients write.

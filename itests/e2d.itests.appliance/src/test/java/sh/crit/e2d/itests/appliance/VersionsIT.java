@@ -24,7 +24,7 @@ import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
 import sh.crit.e2d.itests.harness.history.Load;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * A cluster of three goes through the minor versions of etcd and back by one, while a client

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.db.E2db;
 import sh.crit.e2d.db.test.WithEtcd;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Programs of others that use e2db: alone, with the next Netty, and in Spring Boot. Each has its

@@ -30,7 +30,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 import sh.crit.e2d.spi.storage.StorageProvider;
 import sh.crit.e2d.testkit.osgi.BundleFramework;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * The work of a plugin author: unchanged projects from the template, and the examples, each built

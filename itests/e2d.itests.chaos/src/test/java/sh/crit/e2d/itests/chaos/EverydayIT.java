@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Three appliances on machines as people have them: see {@link EverydayMachines}. {@link ChaosIT}

@@ -31,7 +31,7 @@ import sh.crit.e2d.internal.files.ProcessRecord;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.spi.command.Call;
-import sh.crit.e2d.testkit.room.Booking;
+import sh.crit.e2d.testkit.slots.Booking;
 
 /** One packaged e2d on a machine, controlled by its commands as a user does. */
 public class Node implements AutoCloseable {

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.etcd.data.DataDirectory;
-import sh.crit.e2d.testkit.room.Slots;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Shows that the simulator finds mistakes: it detects each kind of wrong decision, detects it again

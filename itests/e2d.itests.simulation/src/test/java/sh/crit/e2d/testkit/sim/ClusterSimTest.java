@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.internal.cluster.NodeStatus;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /**
  * Runs the real engines and decisions over many seeded schedules of faults. {@code

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.Measurements;
-import sh.crit.e2d.internal.vitals.MeasurementSource;
+import sh.crit.e2d.internal.measurements.MeasurementSource;
 import sh.crit.e2d.testkit.sim.SimNetwork.Channel;
 import sh.crit.e2d.testkit.sim.etcd.Affliction;
 import sh.crit.e2d.testkit.sim.etcd.EtcdHost;

@@ -1,10 +1,10 @@
 package sh.crit.e2d.brain.internal.recovery;
 
 import java.util.Optional;
+import sh.crit.e2d.brain.internal.bootstrap.DoubtedStates;
+import sh.crit.e2d.brain.internal.bootstrap.KnownBackups;
+import sh.crit.e2d.brain.internal.bootstrap.RejectedChanges;
 import sh.crit.e2d.brain.internal.context.RuleContext;
-import sh.crit.e2d.brain.internal.founding.DoubtedStates;
-import sh.crit.e2d.brain.internal.founding.KnownBackups;
-import sh.crit.e2d.brain.internal.founding.RejectedChanges;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState.Offer;

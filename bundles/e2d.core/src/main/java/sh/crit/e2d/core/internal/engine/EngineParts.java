@@ -16,7 +16,7 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
-import sh.crit.e2d.internal.vitals.MeasurementSource;
+import sh.crit.e2d.internal.measurements.MeasurementSource;
 
 /**
  * Everything that the engine works with.

@@ -29,6 +29,7 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.measurements.MeasurementSource;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.NodeAddress;
 import sh.crit.e2d.internal.node.NodeService;
@@ -40,7 +41,6 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
-import sh.crit.e2d.internal.vitals.MeasurementSource;
 import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**

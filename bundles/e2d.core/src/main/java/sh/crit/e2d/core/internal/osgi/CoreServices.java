@@ -14,6 +14,7 @@ import sh.crit.e2d.internal.etcd.data.DataDirectory;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.measurements.MeasurementSource;
 import sh.crit.e2d.internal.node.NodeAddress;
 import sh.crit.e2d.internal.node.Orchestrator;
 import sh.crit.e2d.internal.notice.WarningSource;
@@ -22,7 +23,6 @@ import sh.crit.e2d.internal.owner.StoreOwnership;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.Standbys;
-import sh.crit.e2d.internal.vitals.MeasurementSource;
 
 /**
  * The services of other bundles that core uses. Those behind a supplier may come and go while it

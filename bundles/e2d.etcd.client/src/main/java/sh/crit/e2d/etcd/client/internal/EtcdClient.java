@@ -14,7 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
-import sh.crit.e2d.etcd.internal.program.RunningFlags;
+import sh.crit.e2d.etcd.internal.binary.RunningFlags;
 import sh.crit.e2d.etcd.internal.tls.ClientTls;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges;

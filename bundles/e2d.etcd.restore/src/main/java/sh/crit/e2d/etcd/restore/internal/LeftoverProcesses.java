@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.process.ProcessInfo;
-import sh.crit.e2d.etcd.internal.program.ProcessTable;
+import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 
 /**
  * Finds processes that a killed e2d process has left behind, by an argument that contains a path

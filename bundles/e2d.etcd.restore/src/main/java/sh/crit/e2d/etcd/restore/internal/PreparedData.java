@@ -17,7 +17,7 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.etcd.internal.program.ProcessFinder;
+import sh.crit.e2d.etcd.internal.binary.ProcessFinder;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Replaces this node's member data by prepared data. */

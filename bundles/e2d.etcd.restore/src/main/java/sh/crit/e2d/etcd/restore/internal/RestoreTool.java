@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 
 /**

@@ -10,9 +10,9 @@ import sh.crit.e2d.common.bbolt.BoltBucket;
 import sh.crit.e2d.common.bbolt.BoltFile;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.internal.program.BinaryLocator;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 
 /** From 3.6 on, etcd refuses a later storage version, although its tool accepts it. */
 final class StorageVersion {

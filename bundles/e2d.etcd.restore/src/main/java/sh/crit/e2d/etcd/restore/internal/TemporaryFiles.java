@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.common.files.FileTree;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.etcd.internal.program.ProcessTable;
+import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 import sh.crit.e2d.internal.files.ProcessRecord;
 
 /**

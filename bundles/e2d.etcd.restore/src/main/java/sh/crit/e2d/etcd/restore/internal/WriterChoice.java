@@ -6,8 +6,8 @@ import java.util.function.DoubleConsumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.internal.program.BinaryLocator;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.restore.internal.writer.DirectWriter;
 
 /**

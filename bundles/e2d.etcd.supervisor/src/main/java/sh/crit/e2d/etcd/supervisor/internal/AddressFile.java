@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.DurableFile;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 
 /** The file with the address that etcd advertised at its last start. */
 record AddressFile(EtcdSettings settings) {

@@ -7,8 +7,8 @@ import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.common.machine.ControlGroups;
 import sh.crit.e2d.common.process.ProcessInfo;
 import sh.crit.e2d.etcd.data.internal.LogUse;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.bbolt.ClusterVersion;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
-import sh.crit.e2d.etcd.internal.program.KeptVersion;
+import sh.crit.e2d.etcd.internal.binary.KeptVersion;
 import sh.crit.e2d.internal.files.NodeFiles;
 
 /**

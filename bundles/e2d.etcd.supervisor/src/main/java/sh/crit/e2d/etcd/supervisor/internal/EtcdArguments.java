@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
-import sh.crit.e2d.etcd.internal.program.TlsFiles;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.TlsFiles;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.transport.tls.TlsClient;
 

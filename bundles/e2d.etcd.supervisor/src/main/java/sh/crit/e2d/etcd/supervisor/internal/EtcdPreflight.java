@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.ListenUrl;
-import sh.crit.e2d.etcd.internal.program.PeerNames;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.ListenUrl;
+import sh.crit.e2d.etcd.internal.binary.PeerNames;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** Checks the conditions for a start of etcd, so that messages can name the problem. */

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.etcd.data.internal.TailKeeper;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSelector;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSelector;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** Makes a recorded process of an operation to start etcd. It serves one start at a time. */

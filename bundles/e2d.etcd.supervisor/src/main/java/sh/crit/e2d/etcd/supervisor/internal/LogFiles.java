@@ -7,7 +7,7 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.files.NumberedFiles;
-import sh.crit.e2d.etcd.internal.program.LogTail;
+import sh.crit.e2d.etcd.internal.binary.LogTail;
 
 /**
  * etcd's current log file and the ones before it: {@code etcd.log}, {@code etcd.log.1} (the newest

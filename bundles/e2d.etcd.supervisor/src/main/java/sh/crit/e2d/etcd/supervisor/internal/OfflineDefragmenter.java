@@ -19,10 +19,10 @@ import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.etcd.data.internal.DatabaseCopy;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSelector;
-import sh.crit.e2d.etcd.internal.program.ProcessFinder;
-import sh.crit.e2d.etcd.internal.program.ProcessTable;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSelector;
+import sh.crit.e2d.etcd.internal.binary.ProcessFinder;
+import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.files.NodeFiles;
 

@@ -14,11 +14,11 @@ import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FileIdentity;
 import sh.crit.e2d.common.files.Permissions;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSelector;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
-import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSelector;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 
 /** Keeps the program of the running etcd, so that the node can return to it. */

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
-import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
-import sh.crit.e2d.etcd.internal.program.LogLine;
-import sh.crit.e2d.etcd.internal.program.LogTail;
+import sh.crit.e2d.etcd.internal.binary.ExitDiagnosis;
+import sh.crit.e2d.etcd.internal.binary.LogLine;
+import sh.crit.e2d.etcd.internal.binary.LogTail;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.runtime.Loop;
 

@@ -15,7 +15,7 @@ import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
 import sh.crit.e2d.etcd.data.internal.IndexRaiser;
 import sh.crit.e2d.etcd.data.internal.wal.LogSnapshot;
 import sh.crit.e2d.etcd.data.internal.wal.SnapshotFile;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
 import sh.crit.e2d.etcd.internal.tls.PrivatePortKeys;
 import sh.crit.e2d.etcd.proxy.internal.PrivatePort;
 import sh.crit.e2d.etcd.restore.internal.writer.PendingRecovery;

@@ -7,7 +7,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 
 /**
  * The {@link LaunchRecord} of the running etcd. It is asked for every few seconds, and read again

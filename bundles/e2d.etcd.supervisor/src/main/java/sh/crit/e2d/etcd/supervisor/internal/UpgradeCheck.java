@@ -9,10 +9,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.bbolt.CorruptDataException;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
-import sh.crit.e2d.etcd.internal.program.BinaryLocator;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 

@@ -19,9 +19,9 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.process.ProcessWork;
 import sh.crit.e2d.common.process.StallDetector;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdSettings;
-import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /**

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.process.ProcessInfo;
-import sh.crit.e2d.etcd.internal.program.ExitDiagnosis;
+import sh.crit.e2d.etcd.internal.binary.ExitDiagnosis;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
-import sh.crit.e2d.etcd.internal.program.ProcessTable;
+import sh.crit.e2d.etcd.internal.binary.ProcessTable;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;

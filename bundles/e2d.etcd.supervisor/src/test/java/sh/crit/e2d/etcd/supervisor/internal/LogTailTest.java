@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import sh.crit.e2d.etcd.internal.program.LogTail;
+import sh.crit.e2d.etcd.internal.binary.LogTail;
 
 class LogTailTest {
   @TempDir Path dir;

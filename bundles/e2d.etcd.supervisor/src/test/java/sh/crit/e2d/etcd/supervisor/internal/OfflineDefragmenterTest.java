@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.EtcdVersion;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.process.Defragmenter;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 

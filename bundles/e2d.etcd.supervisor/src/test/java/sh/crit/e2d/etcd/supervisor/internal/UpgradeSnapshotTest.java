@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.data.internal.V2Requests;
-import sh.crit.e2d.etcd.internal.program.EtcdBinary;
-import sh.crit.e2d.etcd.internal.program.LaunchRecord;
+import sh.crit.e2d.etcd.internal.binary.EtcdBinary;
+import sh.crit.e2d.etcd.internal.binary.LaunchRecord;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch.Mode;
 
 @Tag("long")

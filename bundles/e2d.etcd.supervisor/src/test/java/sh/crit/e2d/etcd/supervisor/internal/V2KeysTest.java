@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.data.internal.V2Keys;
-import sh.crit.e2d.etcd.internal.program.BinaryLocator;
+import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
 
 @Tag("long")
 class V2KeysTest {

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
-import sh.crit.e2d.internal.vitals.DataComparison;
+import sh.crit.e2d.internal.measurements.DataComparison;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;

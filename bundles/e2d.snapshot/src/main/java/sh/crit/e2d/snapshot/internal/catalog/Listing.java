@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.internal.owner.OwnerRecord;
 import sh.crit.e2d.internal.owner.Party;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
 import sh.crit.e2d.spi.storage.StoredObject;
 
 /**

@@ -15,7 +15,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames.Place;
 
 /**

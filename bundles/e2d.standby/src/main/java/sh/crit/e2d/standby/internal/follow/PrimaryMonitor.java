@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import sh.crit.e2d.standby.internal.failover.PrimaryQuestion;
 import sh.crit.e2d.standby.internal.state.Heartbeat;
 import sh.crit.e2d.standby.internal.state.StandbyNode;
-import sh.crit.e2d.standby.internal.takeover.PrimaryQuestion;
 
 /**
  * What a node of a standby has heard of its primary. A primary lives if its heartbeat changes. The

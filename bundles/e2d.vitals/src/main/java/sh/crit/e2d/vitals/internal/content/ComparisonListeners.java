@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
-import sh.crit.e2d.internal.vitals.DataComparison.Listener;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
+import sh.crit.e2d.internal.measurements.DataComparison.Listener;
 
 /** Tells listeners of members whose data the others contradict. Safe for several threads. */
 final class ComparisonListeners {

@@ -22,9 +22,9 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.keyspace.KeyNames;
+import sh.crit.e2d.internal.measurements.DataComparison;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.Loop;
-import sh.crit.e2d.internal.vitals.DataComparison;
 
 /**
  * Compares the members' data in the background, and holds the last finding.

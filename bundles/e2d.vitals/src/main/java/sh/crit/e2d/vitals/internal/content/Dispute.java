@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
  * The versions of a difference without a majority, until each has gained one or was given up. They

@@ -7,7 +7,7 @@ import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 
 /**
  * The result of a comparison.

@@ -29,10 +29,10 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.KeyAt;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
 import sh.crit.e2d.internal.etcd.client.EtcdRecords.Slice;
 import sh.crit.e2d.internal.etcd.data.Bytes;
-import sh.crit.e2d.internal.vitals.DataComparison;
-import sh.crit.e2d.internal.vitals.DataComparison.Contradiction;
+import sh.crit.e2d.internal.measurements.DataComparison;
+import sh.crit.e2d.internal.measurements.DataComparison.Contradiction;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
-import sh.crit.e2d.testkit.room.Slots;
+import sh.crit.e2d.testkit.slots.Slots;
 
 /** Three real etcds, whose files each test damages and repairs while they run. */
 @Slots(2)

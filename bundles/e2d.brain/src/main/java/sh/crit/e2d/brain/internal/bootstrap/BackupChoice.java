@@ -1,0 +1,257 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.ClusterSpec;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState.Kind;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+
+/**
+ * Chooses the backup that a new cluster starts with, or none: the best that any present node can
+ * read. Nodes that cannot read it receive it from one that can. The proposer chooses, and the
+ * others refuse if they know a better one.
+ */
+public final class BackupChoice {
+  static final String OR_EMPTY = " (to create an empty cluster anyway: e2d bootstrap --new)";
+
+  private BackupChoice() {}
+
+  /**
+   * The memory with the time that this node has waited for others to announce which backups they
+   * can read.
+   */
+  public static Memory update(RuleContext context) {
+    boolean matters = context.data().isAbsent() && context.cluster().isEmpty();
+    List<String> nodes =
+        matters
+            ? KnownBackups.untold(context).stream().map(KnownBackups.UnreachableNode::node).toList()
+            : List.of();
+    Map<String, Long> before = context.memory().restoreProgress().untoldSince();
+    Map<String, Long> now = new TreeMap<>();
+    nodes.forEach(n -> now.put(n, before.getOrDefault(n, context.nowNanos())));
+    return context.memory().withRestoreProgress(context.memory().restoreProgress().withUntold(now));
+  }
+
+  /** Whether this node knows a backup to start with. */
+  public static Kind kind(RuleContext context) {
+    Kind own = context.seen().backup().value().map(BackupState::kind).orElse(Kind.NOT_CONFIGURED);
+    return own != Kind.DISREGARDED && KnownBackups.best(context).isPresent() ? Kind.HOLDS : own;
+  }
+
+  /** The backup that this node would propose; empty for none. */
+  static String wanted(RuleContext context) {
+    if (kind(context) == Kind.DISREGARDED) {
+      return "";
+    }
+    return ordered(context)
+        .map(InPlaceRestoreRecord::backup)
+        .or(() -> KnownBackups.best(context).map(Offer::id))
+        .orElse("");
+  }
+
+  /** The cluster that the backup replaces by the operator's operation; 0 for none. */
+  static long instead(RuleContext context) {
+    return ordered(context).map(InPlaceRestoreRecord::clusterId).orElse(0L);
+  }
+
+  private static Optional<InPlaceRestoreRecord> ordered(RuleContext context) {
+    return kind(context) == Kind.DISREGARDED
+        ? Optional.empty()
+        : InPlaceRestore.decidedOrder(context);
+  }
+
+  /** Whether a proposal matches what this node knows. */
+  static boolean isAcceptable(RuleContext context, Ballot ballot) {
+    Optional<InPlaceRestoreRecord> ordered = ordered(context);
+    if (ordered.isPresent()) {
+      return ballot.backup().equals(ordered.get().backup());
+    }
+    if (!ballot.restores() || kind(context) != Kind.HOLDS) {
+      return ballot.restores() == (kind(context) == Kind.HOLDS);
+    }
+    return !DoubtedStates.isPassedOver(context, ballot.backup()) && isAsGoodAsOwn(context, ballot);
+  }
+
+  /** Whether the backups that this node can read are no better than the proposed one. */
+  private static boolean isAsGoodAsOwn(RuleContext context, Ballot ballot) {
+    Optional<Offer> own = KnownBackups.ownBest(context);
+    return KnownBackups.all(context).stream()
+        .filter(o -> o.id().equals(ballot.backup()))
+        .anyMatch(proposed ->
+            own.filter(o -> o.isBetterThan(proposed)).isEmpty()
+                || KnownBackups.best(context).filter(proposed::equals).isPresent());
+  }
+
+  /**
+   * Why no cluster is bootstrapped while no store is known, or while the newest state cannot be
+   * restored. Empty otherwise.
+   */
+  public static Optional<Decision> waitForStore(RuleContext context) {
+    Optional<Awaited> choice = RejectedChanges.awaited(context);
+    if (choice.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
+      return Optional.of(
+          new DecisionBuilder(context, BootstrapFromBackup.situation(context, true))
+              .wait(
+                  "the newest incremental backups cannot be restored, and e2d"
+                      + " does not discard writes without your confirmation",
+                  choice.get()));
+    }
+    Optional<Awaited> doubts = DoubtedStates.awaited(context);
+    if (doubts.isPresent() && kind(context) != Kind.DISREGARDED && ordered(context).isEmpty()) {
+      return Optional.of(
+          new DecisionBuilder(context, BootstrapFromBackup.situation(context, true))
+              .wait("the newest state is not restored without your confirmation", doubts.get()));
+    }
+    return context.seen().backup().value().isPresent() || KnownBackups.best(context).isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            new DecisionBuilder(context, Situation.NO_USABLE_BACKUP)
+                .wait(
+                    "backups are configured, so this node does not"
+                        + " bootstrap an empty cluster automatically",
+                    WaitingState.STORE
+                        .of("the backup store: " + context.seen().backup().problem())
+                        .with(
+                            isEarly(context) || InPlaceRestore.decidedOrder(context).isPresent()
+                                ? ""
+                                : OR_EMPTY)));
+  }
+
+  /**
+   * In the first moments, and while the store is being read, nothing is known yet, and the operator
+   * should not be advised to bootstrap an empty cluster.
+   */
+  private static boolean isEarly(RuleContext context) {
+    return context.seen().backup().isPending()
+        || context.withoutQuorumNanos() < context.spec().healthTimeout().toNanos();
+  }
+
+  /**
+   * Why nothing is proposed yet: another node may know a better backup. This node waits for each as
+   * long as a member may be unreachable, and for one that reads its store as long as it says so,
+   * which it does while it makes progress. No empty cluster is bootstrapped while an initial
+   * member, or a node that had a backup before, has not announced its backups. A node that takes no
+   * part does not prevent that.
+   */
+  static Optional<Decision> waitForAnnouncements(
+      RuleContext context, List<Ballot.InitialMember> initialMembers) {
+    boolean found = KnownBackups.best(context).isPresent();
+    List<KnownBackups.UnreachableNode> untold =
+        KnownBackups.untold(context).stream()
+            .filter(u ->
+                isNew(context, u)
+                    || (!found && (u.holds() || initialMembers.contains(u.initialMember()))))
+            .toList();
+    if (untold.isEmpty() || kind(context) == Kind.DISREGARDED || ordered(context).isPresent()) {
+      return Optional.empty();
+    }
+    boolean reading = untold.stream().anyMatch(KnownBackups.UnreachableNode::reading);
+    String then =
+        (reading ? ", as long as that makes progress" : ", for up to healthCheckTimeout")
+            + "; then backup "
+            + wanted(context)
+            + " is used";
+    return Optional.of(
+        found
+            ? new DecisionBuilder(context, BootstrapFromBackup.situation(context))
+                .wait(
+                    NodeStatus.WAITING,
+                    "all nodes are looking for the newest backup",
+                    lines(untold, then))
+            : new DecisionBuilder(context, Situation.NO_USABLE_BACKUP)
+                .wait(
+                    NodeStatus.WAITING,
+                    "there may be a backup, so e2d does not bootstrap an empty cluster",
+                    lines(
+                        untold, untold.stream().allMatch(u -> isNew(context, u)) ? "" : OR_EMPTY)));
+  }
+
+  /**
+   * Why the backup is not proposed although it is known: where nodes do not send it to each other,
+   * a quorum has to read it, or those that can would begin with it and never be joined.
+   */
+  static Optional<Decision> untilReadable(
+      RuleContext context, List<Ballot.InitialMember> initialMembers) {
+    String backup = wanted(context);
+    if (context.spec().sendsBackups() || backup.isEmpty() || ordered(context).isPresent()) {
+      return Optional.empty();
+    }
+    List<String> without = KnownBackups.withoutAccess(context, backup, initialMembers);
+    if (initialMembers.size() - without.size() >= ClusterSpec.quorum(initialMembers.size())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new DecisionBuilder(context, BootstrapFromBackup.situation(context))
+            .wait(
+                "too few nodes can read backup " + backup + " to restore it",
+                WaitingState.CONFIGURATION.of(
+                    String.join(", ", without)
+                        + " to read it from the store, or caKey on all nodes (without"
+                        + " allowPlaintext): where etcd uses TLS, only secured"
+                        + " gossip sends backups")));
+  }
+
+  private static boolean isNew(RuleContext context, KnownBackups.UnreachableNode untold) {
+    long now = context.nowNanos();
+    long since = context.memory().restoreProgress().untoldSince().getOrDefault(untold.node(), now);
+    return untold.reading() || now - since <= context.spec().healthTimeout().toNanos();
+  }
+
+  private static List<Awaited> lines(List<KnownBackups.UnreachableNode> untold, String last) {
+    List<Awaited> lines =
+        new ArrayList<>(untold.stream().map(KnownBackups.UnreachableNode::line).toList());
+    lines.set(lines.size() - 1, lines.get(lines.size() - 1).with(last));
+    return lines;
+  }
+
+  /** Proposals that do not match what this node knows. */
+  static List<Awaited> contradictions(RuleContext context, List<NodeInfo> peers) {
+    return peers.stream()
+        .filter(p -> !p.founding().committed())
+        .flatMap(
+            p -> proposal(p).filter(b -> !isAcceptable(context, b)).map(b -> line(context, p, b)))
+        .toList();
+  }
+
+  private static Stream<Ballot> proposal(NodeInfo peer) {
+    return peer.founding().current().stream()
+        .filter(b -> b.founders().get(0).name().equals(peer.name()));
+  }
+
+  private static Awaited line(RuleContext context, NodeInfo peer, Ballot ballot) {
+    if (peer.backup().isEmpty()) {
+      return WaitingState.CONFIGURATION.of(
+          peer.name()
+              + " and this node to see the same backup store: it proposes to bootstrap a cluster "
+              + (ballot.restores() ? "from a" : "without a")
+              + " backup; snapshot.file must be the same on all nodes");
+    }
+    String what = ballot.restores() ? "backup " + ballot.backup() : "an empty cluster";
+    String instead =
+        wanted(context).isEmpty()
+            ? "an empty cluster, as requested on this node (e2d bootstrap --new on each node)"
+            : "backup "
+                + wanted(context)
+                + (ballot.restores()
+                    ? ""
+                    : " (or, for an empty cluster, e2d bootstrap --new here)");
+    return WaitingState.OTHER_NODE.of(
+        peer.name() + ", which proposes " + what + ", to propose " + instead);
+  }
+}

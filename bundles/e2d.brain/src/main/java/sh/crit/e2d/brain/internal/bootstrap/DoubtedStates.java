@@ -1,0 +1,75 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+
+/**
+ * States that only the operator may choose, such as the newest keys with previous users. A node
+ * announces such a state like any other, and adds that it waits. If that is the best one, all nodes
+ * wait, also for a state of the same backup that another node offers without doubts. The operator's
+ * choice on any one node then outranks all offers.
+ */
+public final class DoubtedStates {
+  private DoubtedStates() {}
+
+  /** The states that the operator has chosen, and that no node has rejected since. */
+  static List<Offer> chosen(RuleContext context) {
+    return Stream.concat(
+            context.seen().backup().value().stream(),
+            context.clusterPeers().stream().flatMap(p -> p.backup().stream()))
+        .filter(BackupState::isChosen)
+        .flatMap(store -> store.newest().stream())
+        .filter(offer -> !KnownBackups.isRejected(context, offer))
+        .toList();
+  }
+
+  /** What the nodes wait for before they restore that state, in words; empty if they need not. */
+  public static Optional<Awaited> awaited(RuleContext context, Offer state) {
+    if (!chosen(context).isEmpty()) {
+      return Optional.empty();
+    }
+    Predicate<BackupState> doubts =
+        store ->
+            store.awaitsChoice()
+                && store.newest().filter(own -> isOfSameBackup(own.id(), state.id())).isPresent();
+    Optional<BackupState> own = context.seen().backup().value().filter(doubts);
+    if (own.isPresent()) {
+      return own.flatMap(BackupState::choice)
+          .map(asked -> WaitingState.BACKUP_CHOICE.of(asked.why()));
+    }
+    List<String> nodes =
+        context.clusterPeers().stream()
+            .filter(p -> p.backup().filter(doubts).isPresent())
+            .map(NodeInfo::name)
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            WaitingState.BACKUP_CHOICE.of(
+                "e2d status on %s shows why %s is not restored automatically, and your options"
+                    .formatted(String.join(" or ", nodes), state.id())));
+  }
+
+  /** The same for the best known state. */
+  public static Optional<Awaited> awaited(RuleContext context) {
+    return KnownBackups.best(context).flatMap(best -> awaited(context, best));
+  }
+
+  /** Whether the operator has chosen another state than this one. */
+  static boolean isPassedOver(RuleContext context, String state) {
+    List<Offer> chosen = chosen(context);
+    return !chosen.isEmpty() && chosen.stream().noneMatch(offer -> offer.id().equals(state));
+  }
+
+  static boolean isOfSameBackup(String state, String other) {
+    return RejectedChanges.backup(state).equals(RejectedChanges.backup(other));
+  }
+}

@@ -1,0 +1,283 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Memory;
+import sh.crit.e2d.brain.RestoreProgress;
+import sh.crit.e2d.brain.Situation;
+import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.DecisionBuilder;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.DataDescriptor;
+import sh.crit.e2d.internal.cluster.InPlaceRestoreRecord;
+import sh.crit.e2d.internal.cluster.MemberUrls;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+
+/**
+ * Restores a backup in place of a running cluster, by the operator's operation (situation 21).
+ *
+ * <p>The node with the order offers it. Each other member saves the offer, stops its etcd, and then
+ * waits. When all have done so, the node with the order decides. Now all data of the old cluster is
+ * moved aside, and the nodes found a new cluster as after a loss. Before the decision nothing is
+ * moved, and the old cluster continues when the offer is withdrawn.
+ *
+ * <p><b>Either the old cluster runs or the restored one, never both.</b> The record that decides is
+ * {@link InPlaceRestoreRecord#decided} on the disk of the one node with the order. All etcds of the
+ * old cluster have stopped before that is written, so the old cluster acknowledges nothing that the
+ * decision would discard. After a crash or a partition each node can continue:
+ *
+ * <ul>
+ *   <li>A member that has not accepted: the offer is withdrawn after a minute.
+ *   <li>A member that accepted, before the decision: it comes back with its acceptance on disk, or
+ *       the offer is withdrawn.
+ *   <li>The node with the order, before it decided: the others wait with their etcds stopped. It
+ *       comes back with its offer, and continues or withdraws it.
+ *   <li>The node with the order, after it decided: it finds the decision on its disk and moves its
+ *       data aside. The others wait, and nothing is acknowledged meanwhile.
+ *   <li>A member that saved the decision: it moves its data aside when it is back.
+ *   <li>The disk with the order is lost: {@code e2d resume} on the others withdraws their
+ *       acceptance, unless a present node knows of a decision.
+ * </ul>
+ *
+ * <p>With the decision the promises of earlier bootstraps end. The token of the new ballot contains
+ * the ID of the order, because the ballot numbers start again.
+ */
+public final class InPlaceRestore {
+  /** The time that the other members have to stop their etcds. */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+  private InPlaceRestore() {}
+
+  /** The memory with the time since when this node has offered its order. */
+  public static Memory update(RuleContext context) {
+    RestoreProgress before = context.memory().restoreProgress();
+    boolean offers = own(context).filter(r -> !r.decided() && isMine(context, r)).isPresent();
+    OptionalLong since =
+        offers
+            ? OptionalLong.of(before.offeredNanos().orElse(context.nowNanos()))
+            : OptionalLong.empty();
+    return since.equals(before.offeredNanos())
+        ? context.memory()
+        : context.memory().withRestoreProgress(before.withOffered(since));
+  }
+
+  /** The next step for such an operation. Empty when there is none, or it is carried out. */
+  public static Optional<Decision> decide(RuleContext context) {
+    Optional<InPlaceRestoreRecord> own = own(context);
+    if (own.isEmpty()) {
+      return reachable(context).or(() -> removedMembersData(context));
+    }
+    DecisionBuilder builder = new DecisionBuilder(context, Situation.RESTORE_REQUESTED);
+    if (own.get().decided()) {
+      return decided(context, own.get(), builder);
+    }
+    return Optional.of(
+        isMine(context, own.get())
+            ? offer(context, own.get(), builder)
+            : accepted(context, own.get(), builder));
+  }
+
+  /** The decided order that nodes without data follow. A new node learns it from the others. */
+  static Optional<InPlaceRestoreRecord> decidedOrder(RuleContext context) {
+    return Stream.concat(
+            own(context).stream(),
+            context.clusterPeers().stream().flatMap(p -> p.rewind().stream()))
+        .filter(InPlaceRestoreRecord::decided)
+        .findFirst();
+  }
+
+  /** Whether a node has data of the cluster of a decided order, but was no member any more. */
+  public static boolean wasRemovedBefore(RuleContext context, NodeInfo node) {
+    return decidedOrder(context)
+        .filter(r -> holds(node.data(), r) && !r.concerns(node.peerUrl()))
+        .isPresent();
+  }
+
+  /** Whether a decided order replaced this cluster by another one. */
+  static boolean isOver(RuleContext context, long clusterId) {
+    return decidedOrder(context).filter(r -> r.clusterId() == clusterId).isPresent()
+        || Stream.concat(
+                context.state().bootstrap().current().stream(),
+                context.clusterPeers().stream().flatMap(p -> p.founding().current().stream()))
+            .anyMatch(b -> b.instead() == clusterId);
+  }
+
+  /**
+   * Adds what the operator can do if the backup of a decided order cannot be read: the cluster is
+   * down, but has lost nothing.
+   */
+  public static Decision withRecoveryAdvice(RuleContext context, Decision decision) {
+    boolean stuck =
+        context.seen().backup().value().isEmpty()
+            || context.seen().lastStep().filter(r -> !r.done()).isPresent();
+    return decidedOrder(context)
+        .filter(r -> stuck && decision.step().isEmpty())
+        .map(r ->
+            DecisionBuilder.alsoWaiting(decision, List.of(WaitingState.LOST_BACKUP.of(r.backup()))))
+        .orElse(decision);
+  }
+
+  private static Optional<InPlaceRestoreRecord> own(RuleContext context) {
+    return context.state().inPlaceRestore();
+  }
+
+  private static boolean isMine(RuleContext context, InPlaceRestoreRecord inPlaceRestore) {
+    return inPlaceRestore.isBy(context.self().peerUrl());
+  }
+
+  /** Only a member of that cluster, whose etcd runs on its data, has anything to accept. */
+  private static Optional<Decision> reachable(RuleContext context) {
+    return context.clusterPeers().stream()
+        .filter(p -> p.rewind().filter(r -> r.isBy(p.peerUrl())).isPresent())
+        .map(p -> p.rewind().get())
+        .filter(r -> !r.decided() && holds(context.data(), r))
+        .filter(r -> r.concerns(context.self().peerUrl()))
+        .filter(r -> context.etcd().running() && !ConfigurationConflicts.hasOutdatedPeer(context))
+        .findFirst()
+        .map(r -> standBy(new DecisionBuilder(context, Situation.RESTORE_REQUESTED), r));
+  }
+
+  /**
+   * Data of a member that was removed from the old cluster before the order. When all members have
+   * moved theirs aside, the old cluster can never run again, and this data would only prevent the
+   * bootstrap.
+   */
+  private static Optional<Decision> removedMembersData(RuleContext context) {
+    return decidedOrder(context)
+        .filter(r -> holds(context.data(), r) && !context.etcd().running())
+        .filter(r -> !r.concerns(context.self().peerUrl()))
+        .filter(r ->
+            r.members().stream()
+                .allMatch(
+                    m -> context.clusterPeers().stream().anyMatch(p -> movedDataAside(p, m, r))))
+        .map(r ->
+            new DecisionBuilder(context, Situation.RESTORE_REQUESTED)
+                .step(NodeStatus.RESTORING, reason(r), new Step.MoveAside("made-way", 0)));
+  }
+
+  private static boolean holds(DataDescriptor data, InPlaceRestoreRecord inPlaceRestore) {
+    return data.isIntact() && data.clusterId() == inPlaceRestore.clusterId();
+  }
+
+  private static Decision standBy(DecisionBuilder builder, InPlaceRestoreRecord inPlaceRestore) {
+    return builder.step(
+        NodeStatus.RESTORING, reason(inPlaceRestore), new Step.StandBy(inPlaceRestore));
+  }
+
+  private static String reason(InPlaceRestoreRecord inPlaceRestore) {
+    return "the operator requested a restore of backup " + inPlaceRestore.backup();
+  }
+
+  private static Decision offer(
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
+    long since = context.memory().restoreProgress().offeredNanos().orElse(context.nowNanos());
+    if (!holds(context.data(), own)) {
+      return builder.step(NodeStatus.RESTORING, "the data has changed", new Step.Withdraw(own));
+    }
+    List<Awaited> missing = new ArrayList<>();
+    for (String member : own.members()) {
+      if (!MemberUrls.isSame(member, context.self().peerUrl())
+          && !hasAccepted(context, member, own)) {
+        missing.add(WaitingState.OTHER_NODE.of("the node at " + member + " to stop its etcd"));
+      }
+    }
+    if (missing.isEmpty()) {
+      return builder.step(
+          NodeStatus.RESTORING, reason(own), new Step.MoveDataAsideForRestore(own.asDecided()));
+    }
+    return context.nowNanos() - since > TIMEOUT_NANOS
+        ? builder.step(
+            NodeStatus.DEGRADED,
+            "not all members were ready for the restore of backup " + own.backup(),
+            new Step.Withdraw(own))
+        : builder.wait(NodeStatus.RESTORING, reason(own), missing);
+  }
+
+  private static boolean hasAccepted(RuleContext context, String member, InPlaceRestoreRecord own) {
+    return context.clusterPeers().stream()
+        .filter(p -> MemberUrls.isSame(p.peerUrl(), member) && !p.etcdRunning())
+        .filter(p -> holds(p.data(), own))
+        .anyMatch(p -> p.rewind().filter(own::isSame).isPresent());
+  }
+
+  private static Decision accepted(
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
+    if (isDecided(context, own)) {
+      return builder.step(
+          NodeStatus.RESTORING, reason(own), new Step.MoveDataAsideForRestore(own.asDecided()));
+    }
+    if (context.etcd().running()) {
+      return standBy(builder, own);
+    }
+    boolean takenBack =
+        context.clusterPeers().stream()
+            .filter(p -> own.isBy(p.peerUrl()) && holds(p.data(), own))
+            .anyMatch(p -> p.rewind().filter(own::isSame).isEmpty());
+    return takenBack
+        ? builder.step(
+            NodeStatus.STARTING,
+            "the cluster is not restoring backup " + own.backup(),
+            new Step.Withdraw(own))
+        : builder.wait(
+            NodeStatus.RESTORING,
+            reason(own),
+            List.of(WaitingState.RESTORE_UNDECIDED.of(own.initiator())));
+  }
+
+  /**
+   * No new cluster is bootstrapped before all members have moved their old data aside: a node
+   * without it must run at each address. If the operator let the others continue the old cluster,
+   * this node joins them as a new member.
+   */
+  private static Optional<Decision> decided(
+      RuleContext context, InPlaceRestoreRecord own, DecisionBuilder builder) {
+    DataDescriptor data = context.data();
+    if (holds(data, own) || data.state() == DataDescriptor.State.CORRUPT) {
+      return Optional.of(
+          builder.step(NodeStatus.RESTORING, reason(own), new Step.MoveDataAsideForRestore(own)));
+    }
+    boolean resumed =
+        context.cluster().filter(c -> c.clusterId() == own.clusterId()).isPresent()
+            && context.clusterPeers().stream()
+                .anyMatch(p -> p.rewind().isEmpty() && holds(p.data(), own));
+    List<Awaited> missing =
+        own.members().stream()
+            .filter(m -> !MemberUrls.isSame(m, context.self().peerUrl()))
+            .filter(m -> context.clusterPeers().stream().noneMatch(p -> movedDataAside(p, m, own)))
+            .filter(m -> context.gone().stream().noneMatch(p -> MemberUrls.isSame(p.peerUrl(), m)))
+            .map(m -> WaitingState.OTHER_NODE.of("the node at " + m + " to move its data aside"))
+            .toList();
+    return !data.isAbsent() || resumed || missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(builder.wait(NodeStatus.RESTORING, reason(own), missing));
+  }
+
+  private static boolean movedDataAside(NodeInfo peer, String member, InPlaceRestoreRecord own) {
+    boolean empty = peer.data().isAbsent();
+    boolean again = peer.data().isIntact() && !holds(peer.data(), own);
+    return MemberUrls.isSame(peer.peerUrl(), member)
+        && (empty || again || promisesInstead(peer, own));
+  }
+
+  /** A node promises the new cluster only after it has moved the old data aside. */
+  private static boolean promisesInstead(NodeInfo peer, InPlaceRestoreRecord own) {
+    return peer.founding().current().filter(b -> b.instead() == own.clusterId()).isPresent();
+  }
+
+  /** Whether a node has decided the order, or has bootstrapped the new cluster. */
+  private static boolean isDecided(RuleContext context, InPlaceRestoreRecord own) {
+    return context.clusterPeers().stream()
+        .anyMatch(p ->
+            p.rewind().filter(r -> r.decided() && own.isSame(r)).isPresent()
+                || promisesInstead(p, own));
+  }
+}

@@ -1,0 +1,67 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.Comparator;
+import java.util.List;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.brain.internal.context.Zones;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+
+/**
+ * Chooses the initial members from as many zones as possible, and otherwise by their peer URLs.
+ *
+ * <p>Any two lists must have a node in common (see {@link LeftOutNodes}). Among fewer nodes than
+ * two clusters need, they always do. Among more, zones count only if every node has announced one,
+ * and a node that knows its zone accepts no other proposer than the first of all nodes.
+ */
+final class InitialMemberChoice {
+  private InitialMemberChoice() {}
+
+  /**
+   * @param all the nodes that take part, in their order; this node is the first
+   */
+  static List<Ballot.InitialMember> of(RuleContext context, List<Ballot.InitialMember> all) {
+    Zones zones = new Zones(context);
+    boolean allTell =
+        hasZone(context)
+            && context.clusterPeers().stream().allMatch(p -> Zones.announced(p).isPresent());
+    if (zones.known().isEmpty() || (couldBootstrapTwo(context) && !allTell)) {
+      return all.subList(0, context.size());
+    }
+    // Another list than the promised one might lack its majority.
+    return context
+        .state()
+        .bootstrap()
+        .current()
+        .map(Ballot::founders)
+        .filter(list ->
+            list.size() == context.size() && all.containsAll(list) && list.contains(all.get(0)))
+        .orElseGet(() -> spread(zones, all, context.size()));
+  }
+
+  private static List<Ballot.InitialMember> spread(
+      Zones zones, List<Ballot.InitialMember> all, int size) {
+    Comparator<Ballot.InitialMember> byRankInZone =
+        Comparator.comparingLong(f ->
+            all.subList(0, all.indexOf(f)).stream()
+                .filter(other -> zones.at(other.peerUrl()).equals(zones.at(f.peerUrl())))
+                .count());
+    return all.stream().sorted(byRankInZone).limit(size).sorted(LeftOutNodes.ORDER).toList();
+  }
+
+  /** Whether only the first of all nodes may propose, and that one takes no part. */
+  static boolean lacksProposer(RuleContext context, List<NodeInfo> able, List<NodeInfo> aside) {
+    return couldBootstrapTwo(context)
+        && hasZone(context)
+        && aside.contains(able.get(0))
+        && able.get(0).peerUrl().compareTo(context.self().peerUrl()) < 0;
+  }
+
+  private static boolean couldBootstrapTwo(RuleContext context) {
+    return context.size() > 1 && context.clusterPeers().size() + 1 >= 2 * context.size();
+  }
+
+  private static boolean hasZone(RuleContext context) {
+    return !context.platform().zone(context.spec()).isEmpty();
+  }
+}

@@ -1,0 +1,226 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.internal.context.ConfigurationConflicts;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.BackupState.Offer;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+
+/**
+ * The backups that can be restored: those that this node can read, and those that its peers
+ * announce. Peers whose etcd runs announce none.
+ */
+public final class KnownBackups {
+  /**
+   * A node that has not announced yet which backups it can read.
+   *
+   * @param node its instance, so that this node waits again after a restart of that one
+   * @param initialMember the node as an initial member
+   * @param holds whether it has announced a backup before
+   * @param reading whether it is reading its store, which has not failed
+   * @param line what this node waits for, in words
+   */
+  record UnreachableNode(
+      String node,
+      Ballot.InitialMember initialMember,
+      boolean holds,
+      boolean reading,
+      Awaited line) {}
+
+  private KnownBackups() {}
+
+  /** What this node can read, or has verified. */
+  private static Stream<Offer> own(RuleContext context) {
+    return Stream.concat(
+        context.seen().backup().value().flatMap(BackupState::newest).stream(),
+        context.memory().restoreProgress().proven().stream());
+  }
+
+  /** The best known backup of each node. */
+  static List<Offer> all(RuleContext context) {
+    return Stream.concat(
+            own(context), context.clusterPeers().stream().flatMap(p -> told(p).stream()))
+        .toList();
+  }
+
+  /**
+   * The known backups that no node has rejected. A node that restores nothing does not know that a
+   * backup is damaged and still announces it, so the others announce which ones they rejected. Once
+   * the operator has chosen, only that counts.
+   */
+  public static Stream<Offer> usable(RuleContext context) {
+    List<Offer> chosen = DoubtedStates.chosen(context);
+    return chosen.isEmpty()
+        ? all(context).stream().filter(o -> !isRejected(context, o))
+        : chosen.stream();
+  }
+
+  static boolean isRejected(RuleContext context, Offer offer) {
+    return rejected(context).anyMatch(offer.id()::equals);
+  }
+
+  /** The IDs that this node or a present one has rejected. */
+  static Stream<String> rejected(RuleContext context) {
+    return Stream.concat(
+        context.memory().restoreProgress().rejected().stream(),
+        context.clusterPeers().stream()
+            .flatMap(p -> p.backup().stream())
+            .flatMap(b -> b.rejected().stream()));
+  }
+
+  private static Optional<Offer> told(NodeInfo peer) {
+    return peer.backup().flatMap(BackupState::newest);
+  }
+
+  /** The best of them. All nodes that know the same backups make the same choice. */
+  public static Optional<Offer> best(Stream<Offer> offers) {
+    return offers
+        .sorted(Comparator.comparing(Offer::id))
+        .reduce((one, other) -> other.isBetterThan(one) ? other : one);
+  }
+
+  /**
+   * The best known backup. If all are rejected, the best of those, so that no empty cluster is
+   * bootstrapped instead.
+   */
+  public static Optional<Offer> best(RuleContext context) {
+    return best(usable(context)).or(() -> best(all(context).stream()));
+  }
+
+  /** The best backup that this node can read by itself. */
+  static Optional<Offer> ownBest(RuleContext context) {
+    return best(own(context).filter(o -> !isRejected(context, o)));
+  }
+
+  /** Whether every present node announces what it can read, and this backup is not among it. */
+  static boolean isUnavailable(RuleContext context, String backup) {
+    boolean allTell =
+        context.seen().backup().value().isPresent()
+            && context.clusterPeers().stream()
+                .allMatch(p -> p.backup().filter(b -> !b.isUnknown()).isPresent());
+    return allTell && all(context).stream().noneMatch(o -> o.id().equals(backup));
+  }
+
+  /** The initial members that cannot read a backup from their own store. */
+  static List<String> withoutAccess(
+      RuleContext context, String backup, List<Ballot.InitialMember> initialMembers) {
+    Map<String, BackupState> told = new TreeMap<>();
+    told.put(context.self().name(), context.seen().backup().value().orElse(BackupState.UNKNOWN));
+    context.clusterPeers().forEach(p -> p.backup().ifPresent(b -> told.put(p.name(), b)));
+    List<String> stores =
+        told.values().stream()
+            .filter(b -> holds(b, backup))
+            .map(BackupState::store)
+            .filter(s -> !s.isEmpty())
+            .toList();
+    return initialMembers.stream()
+        .map(Ballot.InitialMember::name)
+        .filter(told::containsKey)
+        .filter(n -> !holds(told.get(n), backup) && !stores.contains(told.get(n).store()))
+        .toList();
+  }
+
+  private static boolean holds(BackupState state, String backup) {
+    // A node that waits for the operator can read every state of its backup.
+    return state
+        .newest()
+        .map(Offer::id)
+        .filter(id ->
+            id.equals(backup) || (state.awaitsChoice() && DoubtedStates.isOfSameBackup(id, backup)))
+        .isPresent();
+  }
+
+  /**
+   * The nodes that may have a better backup than the best known one: those that have not announced
+   * theirs yet, and silent ones that announced a better backup before.
+   */
+  static List<UnreachableNode> untold(RuleContext context) {
+    List<UnreachableNode> untold = new ArrayList<>();
+    boolean told = !context.seen().backup().isPending() && RejectedChanges.areLeftOut(context);
+    if (context.seen().backup().value().isEmpty() && !told) {
+      Awaited line =
+          WaitingState.STORE.of(
+              "the backup store of this node: " + context.seen().backup().problem());
+      untold.add(
+          new UnreachableNode(
+              context.self().instance(),
+              context.self().initialMember(),
+              false,
+              context.seen().backup().isPending(),
+              line));
+    }
+    withUnreadStore(context)
+        .map(p -> untold(p, false, WaitingState.OTHER_NODE.of(p.name() + announcement(p))))
+        .forEach(untold::add);
+    Optional<Offer> best = best(context);
+    context.unreachable().stream()
+        .filter(p -> ConfigurationConflicts.between(context, p).isEmpty())
+        .filter(p ->
+            told(p)
+                .filter(b -> !isRejected(context, b))
+                .filter(b -> best.filter(o -> !b.isBetterThan(o)).isEmpty())
+                .isPresent())
+        .map(p -> untold(p, true, unreachable(p)))
+        .forEach(untold::add);
+    return untold;
+  }
+
+  private static Awaited unreachable(NodeInfo node) {
+    String backup = told(node).orElseThrow().id();
+    return WaitingState.SILENT_NODE.of(
+        node.name()
+            + " at "
+            + node.gossip()
+            + ", unreachable now, which can read backup "
+            + backup);
+  }
+
+  private static UnreachableNode untold(NodeInfo node, boolean holds, Awaited line) {
+    return new UnreachableNode(
+        node.instance(),
+        new Ballot.InitialMember(node.name(), node.peerUrl()),
+        holds,
+        !holds && isReading(node),
+        line);
+  }
+
+  private static boolean isReading(NodeInfo node) {
+    return node.backup().filter(b -> b.kind() == BackupState.Kind.READING).isPresent();
+  }
+
+  /** What a node has still to do, in words that follow its name. */
+  public static String announcement(NodeInfo node) {
+    return isReading(node)
+        ? BackupState.TO_FINISH_READING
+        : " to announce which backups it can read";
+  }
+
+  /**
+   * The present nodes that have not read their store yet, unless another node has read the same
+   * one.
+   */
+  public static Stream<NodeInfo> withUnreadStore(RuleContext context) {
+    List<String> read =
+        Stream.concat(
+                context.seen().backup().value().stream(),
+                context.clusterPeers().stream().flatMap(p -> p.backup().stream()))
+            .filter(b -> b.kind() == BackupState.Kind.HOLDS || b.kind() == BackupState.Kind.EMPTY)
+            .map(BackupState::store)
+            .filter(s -> !s.isEmpty())
+            .toList();
+    return context.clusterPeers().stream()
+        .filter(p -> isReading(p) || !RejectedChanges.areLeftOut(context))
+        .filter(
+            p -> p.backup().filter(b -> b.isUnknown() && !read.contains(b.store())).isPresent());
+  }
+}

@@ -1,0 +1,101 @@
+package sh.crit.e2d.brain.internal.bootstrap;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.brain.internal.context.RuleContext;
+import sh.crit.e2d.common.waiting.Awaited;
+import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.cluster.NodeInfo;
+
+/**
+ * Changes after a backup that cannot be applied. Every other state lacks writes that were stored,
+ * so the nodes restore none until one of them offers an earlier state of the same backup. A node
+ * does that when the operator has ordered it, or when the backup itself may be what is damaged;
+ * until then it announces its store as unknown.
+ *
+ * <p>Changes count as rejected if one does not fit the version or the creation revision of its key,
+ * or if a temporary etcd has failed three times. A temporary etcd or etcdutl fails when it has done
+ * no work for five to ten minutes.
+ */
+public final class RejectedChanges {
+  private RejectedChanges() {}
+
+  /** A state, as ID@REVISION, that a node has rejected while none has rejected its backup. */
+  private static Stream<String> rejected(RuleContext context) {
+    List<String> all = KnownBackups.rejected(context).toList();
+    return all.stream().filter(id -> !all.contains(backup(id)));
+  }
+
+  static String backup(String state) {
+    return state.split("@", 2)[0];
+  }
+
+  private static boolean isReplaced(RuleContext context, String state) {
+    return DoubtedStates.isPassedOver(context, state)
+        || KnownBackups.usable(context).anyMatch(o -> backup(o.id()).equals(backup(state)));
+  }
+
+  /** Whether a node offers an earlier state instead, so that the others need not offer any. */
+  static boolean areLeftOut(RuleContext context) {
+    return !DoubtedStates.chosen(context).isEmpty()
+        || rejected(context).anyMatch(state -> isReplaced(context, state));
+  }
+
+  /** The rejected state, while nothing else may be restored in its place. */
+  private static Optional<String> undecided(RuleContext context) {
+    return rejected(context)
+        .filter(state -> !isReplaced(context, state))
+        .filter(state -> !withoutOffer(context).isEmpty() || isPassedOver(context, state))
+        .findFirst();
+  }
+
+  /** A node goes on offering a state until it has read its store again. */
+  private static boolean isPassedOver(RuleContext context, String state) {
+    return KnownBackups.all(context).stream().anyMatch(o -> o.id().equals(state))
+        && KnownBackups.usable(context).findAny().isPresent();
+  }
+
+  /** The names of the nodes that announce their store as unknown. */
+  private static List<String> withoutOffer(RuleContext context) {
+    return Stream.concat(
+            Stream.of(context.self().name()).filter(n -> context.seen().backup().value().isEmpty()),
+            context.clusterPeers().stream()
+                .filter(p -> p.backup().filter(BackupState::isUnknown).isPresent())
+                .map(NodeInfo::name))
+        .toList();
+  }
+
+  /** Whether it is known, or likely, that no attempt to restore that state will succeed. */
+  static boolean prevent(RuleContext context, String state) {
+    boolean offers =
+        context
+            .seen()
+            .backup()
+            .value()
+            .flatMap(BackupState::newest)
+            .filter(o -> o.id().equals(state))
+            .isPresent();
+    return rejected(context).anyMatch(state::equals)
+        && (isReplaced(context, state) || (!offers && !withoutOffer(context).isEmpty()));
+  }
+
+  /** What the nodes wait for, in words; empty if they do not. */
+  public static Optional<Awaited> awaited(RuleContext context) {
+    return undecided(context).map(state -> awaited(context, state));
+  }
+
+  private static Awaited awaited(RuleContext context, String state) {
+    if (context.seen().backup().value().isEmpty()) {
+      return WaitingState.BACKUP_CHOICE.of(context.seen().backup().problem());
+    }
+    List<String> nodes = withoutOffer(context);
+    return nodes.isEmpty()
+        ? WaitingState.OTHER_NODE.of(
+            "the node that has " + state + " to find out how much of it can be restored")
+        : WaitingState.BACKUP_CHOICE.of(
+            "e2d status on %s shows how much of %s is usable, and how to restore that part"
+                .formatted(String.join(" or ", nodes), state));
+  }
+}

@@ -1,0 +1,73 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+
+/**
+ * An executable etcd.
+ *
+ * @param path absolute
+ * @param identity what {@link FileIdentity} returned before the file was asked for its version
+ * @param version the version that it reports
+ */
+public record EtcdBinary(Path path, String identity, EtcdVersion version) {
+  /** Whether the file still exists, is executable and has not changed. */
+  public boolean isUnchanged() {
+    return isUnchanged(path, identity);
+  }
+
+  static boolean isUnchanged(Path binary, String identity) {
+    try {
+      return Files.isExecutable(binary) && FileIdentity.of(binary).equals(identity);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns this program, unless it is too old for data.
+   *
+   * @param what names the data
+   * @throws E2dException ETCD_MISSING, for which no data is given up and no older backup restored
+   */
+  public EtcdBinary mustRun(String what, String dataVersion) throws E2dException {
+    if (Lineage.isLaterLine(dataVersion, version.text())) {
+      throw new E2dException(
+          ErrorCode.ETCD_MISSING,
+          "etcd.version",
+          dataVersion,
+          String.format(
+              "%1$s is from etcd %2$s, and etcd %3$s cannot start on it; download etcd %2$s from"
+                  + " etcd.io, and set etcd.binary to its path",
+              what, Lineage.line(dataVersion), version));
+    }
+    return this;
+  }
+
+  /** The program beside this one that works on data directories: etcdutl, or etcdctl before 3.6. */
+  public Optional<Path> tool() {
+    return (version.atLeast(3, 6) ? Stream.of("etcdutl") : Stream.of("etcdutl", "etcdctl"))
+        .flatMap(name -> directories().stream().map(directory -> directory.resolve(name)))
+        .filter(tool -> Files.isRegularFile(tool) && Files.isExecutable(tool))
+        .findFirst();
+  }
+
+  /** Resolves links, because distributions link their binaries. */
+  private List<Path> directories() {
+    Path beside = path.toAbsolutePath().getParent();
+    try {
+      return Stream.of(beside, path.toRealPath().getParent()).distinct().toList();
+    } catch (IOException e) {
+      // The file existed a moment ago; the unresolved path still works.
+      return List.of(beside);
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.FileIdentity;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.files.NodeFiles;
+
+/**
+ * Selects the etcd to start next: the configured one, or the one that an operation has put in its
+ * place. But data that another minor version has written stays with the program that ran last,
+ * until an operation says otherwise. Without a configured one, the data or the cluster decides
+ * among those that come with e2d.
+ *
+ * <p>The order has a file of its own beside the {@link LaunchRecord}: it must survive when the
+ * record is deleted together with the data, and older e2d processes look for it there.
+ */
+public final class EtcdSelector {
+  private static final Logger LOGGER = LoggerFactory.getLogger(EtcdSelector.class);
+  private static final int REPLACEMENT_LINES = 4;
+
+  private final NodeFiles files;
+  private final BinaryLocator configured;
+  private final Map<Path, BinaryLocator> others = new ConcurrentHashMap<>();
+
+  public EtcdSelector(NodeFiles files, BinaryLocator configured) {
+    this.files = files;
+    this.configured = configured;
+  }
+
+  /**
+   * A program that is started instead of the configured one.
+   *
+   * @param binary absolute
+   * @param identity the identity of the binary when the order was given
+   * @param why one line
+   */
+  public record Replacement(Path binary, String identity, String why) {}
+
+  /**
+   * Returns the configured etcd, or else the one at hand that fits the data.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary configured() throws E2dException {
+    if (!Files.exists(files.member())) {
+      return configured.forNewCluster(List.of());
+    }
+    String last = KeptVersion.ofLastStart(files);
+    return configured.locate(last.isEmpty() ? KeptVersion.orOwn(files) : last);
+  }
+
+  /**
+   * Returns the etcd that configuration and orders ask for, regardless of the data's version.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary wanted() throws E2dException {
+    return unlessReplaced(configured());
+  }
+
+  private EtcdBinary unlessReplaced(EtcdBinary found) throws E2dException {
+    Optional<Replacement> other = replacement();
+    return other.isPresent() ? at(other.get().binary()) : found;
+  }
+
+  /**
+   * Returns the etcd that bootstraps a cluster.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary bootstrap(List<String> flags) throws E2dException {
+    return unlessReplaced(configured.forNewCluster(flags));
+  }
+
+  /**
+   * Returns the etcd that joins a cluster of this version.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary joining(String clusterVersion) throws E2dException {
+    return unlessReplaced(configured.locate(clusterVersion));
+  }
+
+  /**
+   * Returns the etcd that is started next.
+   *
+   * @throws E2dException ETCD_MISSING
+   */
+  public EtcdBinary next() throws E2dException {
+    EtcdBinary wanted = wanted();
+    if (!Files.exists(files.member()) || isOrdered(wanted)) {
+      return wanted;
+    }
+    return last(wanted).filter(l -> !l.version().isSameLine(wanted.version())).orElse(wanted);
+  }
+
+  /**
+   * Returns the program that ran last, if it has kept its minor version and is not the wanted one.
+   */
+  private Optional<EtcdBinary> last(EtcdBinary wanted) {
+    Optional<EtcdBinary> was =
+        LaunchRecord.last(files.etcdLaunch())
+            .map(LaunchRecord::binary)
+            .filter(binary -> !binary.path().equals(wanted.path()));
+    try {
+      return was.isPresent()
+          ? Optional.of(at(was.get().path()))
+              .filter(now -> now.version().isSameLine(was.get().version()))
+          : Optional.empty();
+    } catch (E2dException e) {
+      LOGGER.debug("the etcd that ran last can no longer be executed", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the program in this file. It is cached, because every round needs its version. */
+  private EtcdBinary at(Path binary) throws E2dException {
+    return others.computeIfAbsent(binary, configured::of).locate();
+  }
+
+  /**
+   * Selects the etcd to start on existing data, and refuses a version that must not follow the one
+   * that wrote the data. That happens when the last program was replaced while no e2d process ran
+   * that could keep a copy.
+   *
+   * @throws E2dException ETCD_MISSING, PRECONDITION_FAILED
+   */
+  public EtcdBinary nextOnData() throws E2dException {
+    EtcdBinary next = next();
+    String data = ClusterVersion.of(files.database());
+    if (Lineage.isLaterLine(data, next.version().text())) {
+      // The record of the last start may be that of other data.
+      return configured.forData("the data in " + files.member(), data);
+    }
+    return afterLast(next);
+  }
+
+  private EtcdBinary afterLast(EtcdBinary next) throws E2dException {
+    Optional<EtcdVersion> last =
+        LaunchRecord.last(files.etcdLaunch())
+            .map(record -> record.binary().version())
+            .filter(version -> !version.isSameLine(next.version()));
+    if (last.isEmpty() || isOrdered(next)) {
+      return next;
+    }
+    EtcdVersion before = last.get();
+    Optional<String> objection = Lineage.objection(next.version().text(), List.of(before.text()));
+    if (objection.isPresent()) {
+      throw new E2dException(
+          ErrorCode.PRECONDITION_FAILED,
+          "etcd.start",
+          next.path().toString(),
+          next.path()
+              + " is etcd "
+              + next.version()
+              + " now, and is not started on the data of "
+              + before
+              + ": "
+              + objection.get()
+              + "; specify an etcd "
+              + before.major()
+              + "."
+              + before.minor()
+              + " as etcd.binary");
+    }
+    LOGGER.warn(
+        "{} is now etcd {} and replaces {}, whose binary no longer exists: no backup was taken"
+            + " before the upgrade",
+        next.path(),
+        next.version(),
+        before);
+    return next;
+  }
+
+  /** Whether an operation names this file, and the file has not changed since. */
+  private boolean isOrdered(EtcdBinary next) throws E2dException {
+    return replacement()
+        .filter(r -> r.binary().equals(next.path()))
+        .filter(r -> EtcdBinary.isUnchanged(r.binary(), r.identity()))
+        .isPresent();
+  }
+
+  /**
+   * Returns the program that an operation has put in the place of the configured one, perhaps that
+   * program itself. The order ends when another file is configured, or the configured one changes.
+   * An upgrade outlasts such a change while that file has an earlier minor version.
+   */
+  public Optional<Replacement> replacement() throws E2dException {
+    Path file = files.etcdInstead();
+    try {
+      if (!Files.isRegularFile(file)) {
+        return Optional.empty();
+      }
+      List<String> lines = Files.readAllLines(file);
+      return lines.size() == REPLACEMENT_LINES && holds(lines.get(0), Path.of(lines.get(1)))
+          ? Optional.of(new Replacement(Path.of(lines.get(1)), lines.get(2), lines.get(3)))
+          : Optional.empty();
+    } catch (IOException e) {
+      LOGGER.warn("{} cannot be read; the configured etcd is started", file, e);
+      return Optional.empty();
+    }
+  }
+
+  private boolean holds(String replacedIdentity, Path ordered) throws E2dException {
+    if (!Files.isExecutable(ordered)) {
+      return false;
+    }
+    EtcdBinary replaced = configured.locate();
+    if (replacedIdentity.equals(replaced.identity())) {
+      return true;
+    }
+    if (!replacedIdentity.startsWith(replaced.path() + " ")) {
+      return false;
+    }
+    String version = at(ordered).version().text();
+    return Lineage.isLaterLine(version, configured.locate(version).version().text());
+  }
+
+  /**
+   * Ends an operation for a program that is now selected anyway. It would outlast the data
+   * otherwise, and this node would differ from the others after a restore.
+   */
+  public void endNeedlessOrder(EtcdBinary started) throws E2dException, IOException {
+    if (!configured.isConfigured()
+        && isOrdered(started)
+        && configured.locate(started.version().text()).path().equals(started.path())) {
+      Files.delete(files.etcdInstead());
+    }
+  }
+
+  /**
+   * Orders another program in the place of the configured one.
+   *
+   * @throws E2dException ETCD_MISSING, STORAGE_UNUSABLE
+   */
+  public void replace(Path binary, String why) throws E2dException {
+    EtcdBinary found = configured.locate();
+    Path file = files.etcdInstead();
+    try {
+      KeptVersion.forget(files);
+      DurableFile.replace(
+          file,
+          String.join(
+              "\n",
+              found.identity(),
+              binary.toString(),
+              FileIdentity.of(binary),
+              why.replaceAll("\\s+", " ") + "\n"));
+    } catch (IOException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.replace",
+          file.toString(),
+          "the command to start " + binary + " cannot be recorded: " + FileErrors.reason(e),
+          e);
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.internal.cluster.EtcdExit;
+import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+
+/**
+ * Chooses the flags for an etcd: the configured ones if it accepts them, or else the last ones that
+ * worked. If it refuses those too, as another version may, or if there are none, it gets the part
+ * that it accepts. Safe for use by several threads.
+ *
+ * <p>Refusing a changed configuration file would not be enough, because a reboot, a join or a
+ * restore meets it anyway.
+ */
+public final class FlagChoice {
+  private static final Logger LOGGER = LoggerFactory.getLogger(FlagChoice.class);
+
+  /** The ends that a flag can cause. */
+  private static final Set<Reason> SUSPICIOUS =
+      Set.of(Reason.BAD_FLAGS, Reason.PORT_TAKEN, Reason.PERMISSION, Reason.CRASHED);
+
+  private final EtcdSettings settings;
+  private final Map<EtcdBinary, Verdict> verdicts = new ConcurrentHashMap<>();
+
+  /** Why real starts with the configured flags have failed, although their trials had not. */
+  private final Map<EtcdBinary, String> failures = new ConcurrentHashMap<>();
+
+  /** Whether even flags that have worked need a trial. */
+  private volatile boolean doubting;
+
+  public FlagChoice(EtcdSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Checks that the etcd which follows a restore will start, while the present one still runs.
+   *
+   * @param storageVersion of the backup, which may need a later etcd; empty if it has none
+   * @throws E2dException BAD_CONFIGURATION
+   */
+  public static void requireForRestore(
+      EtcdConfig config, BinaryLocator locator, String storageVersion) throws E2dException {
+    EtcdSettings settings = EtcdSettings.of(config, null);
+    EtcdBinary own = new EtcdSelector(settings.files(), locator).next();
+    FlagChoice choice = new FlagChoice(settings);
+    choice.doubting = true;
+    choice.require(
+        Lineage.isLaterLine(storageVersion, own.version().text())
+            ? locator.locate(storageVersion)
+            : own);
+  }
+
+  /**
+   * What an etcd is started with.
+   *
+   * @param flags empty if it cannot be started
+   * @param warning present unless these are the configured flags
+   */
+  public record Verdict(Optional<List<String>> flags, Optional<String> warning) {}
+
+  /**
+   * Returns the flags for a start of this etcd.
+   *
+   * @throws E2dException BAD_CONFIGURATION if there are none with which it may start
+   */
+  public List<String> require(EtcdBinary binary) throws E2dException {
+    // The cause may be gone by now.
+    known(binary).filter(last -> last.flags().isEmpty()).ifPresent(last -> verdicts.remove(binary));
+    Verdict verdict = verdict(binary);
+    return verdict.flags().orElseThrow(() -> error(verdict.warning().orElseThrow()));
+  }
+
+  /** Refuses an etcd that does not accept all configured flags. */
+  public void requireConfigured(EtcdBinary binary) throws E2dException {
+    Optional<String> refusal = new FlagTrial(settings, binary.path()).refusal(settings.flags());
+    if (refusal.isPresent()) {
+      throw error(refused(binary, refusal.get()) + "; correct or remove that flag first");
+    }
+    failures.remove(binary);
+    verdicts.put(binary, accepted());
+  }
+
+  /** Returns at once. */
+  public Optional<Verdict> known(EtcdBinary binary) {
+    return Optional.ofNullable(verdicts.get(binary));
+  }
+
+  /** Asks each etcd once, and none that has served with the configured flags. */
+  public Verdict verdict(EtcdBinary binary) throws E2dException {
+    Optional<Verdict> known = known(binary);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    WorkingFlags configured = new WorkingFlags(binary.identity(), settings.flags());
+    if (doubting || !WorkingFlags.of(settings.files()).equals(Optional.of(configured))) {
+      return tryAgain(binary);
+    }
+    verdicts.put(binary, accepted());
+    return accepted();
+  }
+
+  /** Asks etcd in any case, because a file or a port that a flag names may have changed. */
+  public Verdict tryAgain(EtcdBinary binary) throws E2dException {
+    FlagTrial trial = new FlagTrial(settings, binary.path());
+    Optional<String> failure = Optional.ofNullable(failures.get(binary));
+    Optional<String> refusal = failure.isPresent() ? failure : trial.refusal(settings.flags());
+    Verdict verdict =
+        refusal.isEmpty() ? accepted() : fallBack(trial, refused(binary, refusal.get()));
+    verdicts.put(binary, verdict);
+    return verdict;
+  }
+
+  private Verdict accepted() {
+    return new Verdict(Optional.of(settings.flags()), Optional.empty());
+  }
+
+  private Verdict fallBack(FlagTrial trial, String refused) throws E2dException {
+    Optional<List<String>> flags = trial.acceptedPart(lastWorking());
+    String consequence = flags.map(this::consequence).orElse("it cannot be started");
+    return new Verdict(
+        flags,
+        Optional.of(
+            refused
+                + "; "
+                + consequence
+                + "; correct etcd.flags, or remove the cause and restart the node"));
+  }
+
+  private List<String> lastWorking() {
+    return WorkingFlags.of(settings.files()).map(WorkingFlags::flags).orElse(settings.flags());
+  }
+
+  /** Values are left out, because they may be secrets. */
+  private String consequence(List<String> flags) {
+    String missing =
+        settings.flags().stream()
+            .filter(flag -> !flags.contains(flag))
+            .map(FlagTrial::name)
+            .collect(Collectors.joining(", "));
+    return (flags.equals(lastWorking())
+            ? "it continues with the last flags that worked"
+            : "it continues")
+        + (missing.isEmpty() ? "" : ", without the configured " + missing);
+  }
+
+  /**
+   * Learns from a real etcd that has ended before it served, because a trial has neither its data
+   * nor its ports. New flags get the blame, until the previous ones fail too.
+   */
+  public void endedEarly(EtcdExit exit) {
+    if (SUSPICIOUS.contains(exit.reason())) {
+      LaunchRecord.last(settings.files().etcdLaunch()).ifPresent(was -> blame(was, exit));
+    }
+  }
+
+  /**
+   * Keeps a failure of the configured flags for as long as the etcd runs that was started without
+   * them. Otherwise each update of e2d would restart that etcd to try them again.
+   */
+  public void runs(long pid, EtcdBinary binary) {
+    Path file = settings.files().home().resolve("etcd.refused");
+    String subject =
+        LaunchRecord.process(pid)
+            + " "
+            + Sha256.of(settings.flags().toString().getBytes(UTF_8))
+            + "\n";
+    try {
+      String saved = Files.exists(file) ? Files.readString(file) : "";
+      String failure = failures.get(binary);
+      if (failure != null) {
+        DurableFile.replaceUnsynced(file, subject + failure);
+      } else if (saved.startsWith(subject)) {
+        failures.put(binary, saved.substring(subject.length()));
+        verdicts.remove(binary);
+      } else {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      LOGGER.warn("cannot use {}: {}", file, FileErrors.reason(e));
+    }
+  }
+
+  private void blame(LaunchRecord was, EtcdExit exit) {
+    // A member that joins can fail because of the others, before it has a log.
+    if (was.additionalFlags().equals(lastWorking())
+        || !Files.exists(settings.files().member().resolve("wal"))) {
+      failures.remove(was.binary());
+    } else if (known(was.binary()).equals(Optional.of(accepted()))) {
+      failures.put(was.binary(), exit.detail());
+    }
+    doubting = true;
+    verdicts.remove(was.binary());
+  }
+
+  private static String refused(EtcdBinary binary, String why) {
+    return "etcd.flags: etcd " + binary.version() + " refuses them: " + why;
+  }
+
+  private static E2dException error(String message) {
+    return new E2dException(ErrorCode.BAD_CONFIGURATION, "etcd.flags", "etcd.flags", message);
+  }
+}

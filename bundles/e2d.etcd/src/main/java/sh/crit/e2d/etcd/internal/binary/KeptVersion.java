@@ -1,0 +1,74 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.bbolt.BucketEraser;
+import sh.crit.e2d.common.bbolt.ClusterVersion;
+import sh.crit.e2d.common.bbolt.CorruptDataException;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.files.NodeFiles;
+
+/**
+ * The version that restored data starts with, if its cluster was upgraded after the backup. It is a
+ * file beside the database, so for etcd that start is an ordinary upgrade. Initial members that
+ * choose differently are therefore just a cluster of mixed versions.
+ */
+public final class KeptVersion {
+
+  private KeptVersion() {}
+
+  private static Path file(NodeFiles data) {
+    return data.member().resolve("etcd.version");
+  }
+
+  /** Returns the version that was started last, on whichever data; empty if it is unknown. */
+  public static String ofLastStart(NodeFiles files) {
+    return LaunchRecord.last(files.etcdLaunch())
+        .map(last -> last.binary().version().text())
+        .orElse("");
+  }
+
+  /** Notes a version beside data that no etcd has started on, unless the data has reached it. */
+  public static void write(NodeFiles data, String version) throws E2dException {
+    String own = ClusterVersion.of(data.database());
+    if (version.isEmpty() || !(own.isEmpty() || Lineage.isLaterLine(version, own))) {
+      return;
+    }
+    try {
+      // etcd raises a cluster's version only by one step, but determines a missing one again.
+      if (!Lineage.isDowngrade(own, List.of(version))) {
+        BucketEraser.empty(data.database(), "cluster");
+        DurableFile.sync(data.database());
+      }
+      DurableFile.replace(file(data), version + "\n");
+    } catch (IOException | CorruptDataException e) {
+      throw new E2dException(
+          ErrorCode.STORAGE_UNUSABLE,
+          "etcd.restore",
+          data.member().toString(),
+          "etcd's version cannot be recorded in " + data.member() + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  /** Returns the version of the data, or the noted one if that is later. */
+  static String orOwn(NodeFiles data) {
+    String own = ClusterVersion.of(data.database());
+    try {
+      String noted = Files.readString(file(data)).strip();
+      return Lineage.isLaterLine(own, noted) ? own : noted;
+    } catch (IOException e) {
+      return own;
+    }
+  }
+
+  /** Deletes the note, because an operation may take the data back to an earlier version. */
+  static void forget(NodeFiles data) throws IOException {
+    Files.deleteIfExists(file(data));
+  }
+}

@@ -1,0 +1,210 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.common.files.Sha256;
+import sh.crit.e2d.internal.etcd.process.BinaryManager;
+import sh.crit.e2d.internal.files.ProcessRecord;
+import sh.crit.e2d.transport.tls.PemFile;
+
+/**
+ * With what an etcd was started, as far as a restart can change it. One file holds it, for later
+ * e2d processes that find the process running, and for the next start on the same data. Older and
+ * newer e2d processes share the file. Its lines are process, {@code configured}, path, identity and
+ * version of the binary, {@code trust}, and one for each flag.
+ *
+ * @param configured the value of {@code etcd.binary}, empty when the binary was searched for
+ * @param binary the executed binary
+ * @param trust SHA-256 of the CA file, then of each certificate in it; empty without certificates.
+ *     etcd reads this file only when it starts, and its own certificates at each handshake
+ * @param flags those for certificates, those for serving without TLS, and {@code etcd.flags}
+ */
+public record LaunchRecord(
+    String configured, EtcdBinary binary, List<String> trust, List<String> flags) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(LaunchRecord.class);
+  private static final int FIXED_LINES = 6;
+
+  public LaunchRecord {
+    trust = List.copyOf(trust);
+    flags = List.copyOf(flags);
+  }
+
+  /**
+   * Returns with what an etcd would be started now.
+   *
+   * @throws IOException when the CA file cannot be read, so that this is unknown
+   */
+  public static LaunchRecord of(EtcdSettings settings, EtcdBinary binary) throws IOException {
+    return new LaunchRecord(
+        settings.binary().map(Path::toString).orElse(""),
+        binary,
+        trust(settings),
+        Stream.of(
+                settings.server().flags(""),
+                settings.peer().flags("peer-"),
+                settings.plaintextFlags(),
+                settings.flags())
+            .flatMap(List::stream)
+            .toList());
+  }
+
+  /** Returns with what a process was started; empty if unknown. */
+  public static Optional<LaunchRecord> read(Path file, long pid) {
+    return lines(file)
+        .filter(lines -> lines.get(0).equals(process(pid)))
+        .flatMap(LaunchRecord::parse);
+  }
+
+  /** Returns with what the last process was started, whether it still runs or not. */
+  public static Optional<LaunchRecord> last(Path file) {
+    return lines(file).flatMap(LaunchRecord::parse);
+  }
+
+  private static Optional<List<String>> lines(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          ? Optional.of(Files.readAllLines(file)).filter(lines -> lines.size() >= FIXED_LINES)
+          : Optional.empty();
+    } catch (IOException e) {
+      LOGGER.debug("{} cannot be read, so it is unknown what etcd was started with", file, e);
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<LaunchRecord> parse(List<String> lines) {
+    return EtcdVersion.find(lines.get(4))
+        .map(version ->
+            new LaunchRecord(
+                lines.get(1),
+                new EtcdBinary(Path.of(lines.get(2)), lines.get(3), version),
+                lines.get(5).isEmpty() ? List.of() : List.of(lines.get(5).split(" ")),
+                lines.subList(FIXED_LINES, lines.size())));
+  }
+
+  /**
+   * Records that a process was started with this; replaces the last record. It is synced, because
+   * it selects the version of etcd after a power failure.
+   */
+  public void write(Path file, long pid) {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                process(pid),
+                configured,
+                binary.path().toString(),
+                binary.identity(),
+                binary.version().line(),
+                String.join(" ", trust)));
+    lines.addAll(flags);
+    try {
+      DurableFile.replace(file, String.join("\n", lines) + "\n");
+    } catch (IOException e) {
+      LOGGER.debug("{} cannot be written, so the next appliance will not know it", file, e);
+    }
+  }
+
+  /** Process IDs are reused; an ID together with its start time is not. */
+  static String process(long pid) {
+    return ProcessRecord.of(pid).map(record -> pid + " " + record.started()).orElse("");
+  }
+
+  /** Describes how this etcd, which runs, differs from what would be started now. */
+  public BinaryManager.Difference differenceTo(LaunchRecord now) {
+    List<String> wanted = new ArrayList<>();
+    List<String> found = new ArrayList<>();
+    Path next = now.binary.path();
+    if (!binary.identity().equals(now.binary.identity())) {
+      // Removing the key asks for no particular version, so it must not cause an upgrade.
+      boolean unasked =
+          now.configured.isEmpty() && !binary.version().isSameLine(now.binary.version());
+      if (!configured.equals(now.configured) && !unasked) {
+        wanted.add("etcd.binary: " + next + " instead of " + binary.path());
+      } else if (binary.path().equals(next)) {
+        found.add("the file of the running etcd, " + next + ", was replaced");
+      } else {
+        found.add(
+            "the running etcd is " + binary.path() + ", and " + next + " would be started now");
+      }
+    }
+    now.flags.stream()
+        .filter(flag -> !flags.contains(flag) && !undoesTls(flag))
+        .forEach(flag -> wanted.add("with " + flag));
+    flags.stream().filter(flag -> isGone(flag, now)).forEach(flag -> wanted.add("without " + flag));
+    if (!trustsSameFile(now) && flags.equals(now.flags)) {
+      wanted.add("caCert: the CAs have changed since etcd started");
+    }
+    return new BinaryManager.Difference(wanted, found);
+  }
+
+  /** Returns those of {@code etcd.flags}. */
+  public List<String> additionalFlags() {
+    return flags.stream().filter(flag -> !TlsFiles.isFlag(flag, flags)).toList();
+  }
+
+  /** Members that have changed to TLS do not go back. */
+  private boolean undoesTls(String flag) {
+    return flag.startsWith(EtcdSettings.LISTEN_PEER) && servesPeersByTls();
+  }
+
+  public boolean servesPeersByTls() {
+    return flags.stream().anyMatch(flag -> flag.startsWith("--peer-cert-file="))
+        && flags.stream().noneMatch(flag -> flag.startsWith(EtcdSettings.LISTEN_PEER));
+  }
+
+  /** Whether a flag is no longer set. One with a changed value is reported as a new flag. */
+  private static boolean isGone(String flag, LaunchRecord now) {
+    String name = flag.substring(0, flag.indexOf('=') + 1);
+    return now.flags.stream().noneMatch(other -> other.startsWith(name));
+  }
+
+  /**
+   * Whether this etcd trusts certificates of a CA. Without certificates it asks for none.
+   *
+   * @param ca one of the CAs that are configured now
+   * @param settings the current settings
+   * @throws IOException when the configured CA file cannot be read
+   */
+  public boolean trusts(X509Certificate ca, EtcdSettings settings) throws IOException {
+    try {
+      return trust.isEmpty()
+          || trust.get(0).equals(trust(settings).stream().findFirst().orElse(""))
+          || trust.contains(Sha256.of(ca.getEncoded()));
+    } catch (CertificateException e) {
+      throw new IllegalStateException("a certificate that was read can be written", e);
+    }
+  }
+
+  /** Early e2d processes recorded only the file's digest. */
+  private boolean trustsSameFile(LaunchRecord now) {
+    return trust.stream().findFirst().equals(now.trust.stream().findFirst());
+  }
+
+  private static List<String> trust(EtcdSettings settings) throws IOException {
+    String file = settings.server().caCert();
+    if (file.isEmpty() || !(settings.server().present() || settings.peer().present())) {
+      return List.of();
+    }
+    byte[] content = Files.readAllBytes(Path.of(file));
+    List<String> digests = new ArrayList<>(List.of(Sha256.of(content)));
+    try {
+      for (X509Certificate ca : PemFile.read(Path.of(file)).certificates()) {
+        digests.add(Sha256.of(ca.getEncoded()));
+      }
+      return List.copyOf(digests);
+    } catch (GeneralSecurityException e) {
+      // Whoever uses the file reports what is wrong with it.
+      return List.copyOf(digests.subList(0, 1));
+    }
+  }
+}

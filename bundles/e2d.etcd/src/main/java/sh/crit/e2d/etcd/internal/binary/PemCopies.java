@@ -1,0 +1,86 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.transport.tls.PemFile;
+
+/**
+ * Copies of the PEM files that etcd could not read: it is a Go program and reads less than this e2d
+ * process. Files that it can read have no copy. etcd reads certificates and keys again for each
+ * connection, so the copies follow their originals.
+ */
+public final class PemCopies {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PemCopies.class);
+
+  private final Path directory;
+
+  /**
+   * @param directory where the copies lie; created with the first one
+   */
+  public PemCopies(Path directory) {
+    this.directory = directory;
+  }
+
+  /** What etcd reads in a file. */
+  private interface Part {
+    /** Its text for Go; empty if the file can stay as it is. */
+    Optional<String> of(PemFile file) throws GeneralSecurityException;
+  }
+
+  /** Returns the files for an etcd that is about to start. */
+  TlsFiles forStart(TlsFiles side) {
+    return side.present() ? each(side, true) : side;
+  }
+
+  /** Renews the copies that a running etcd reads. */
+  public void refresh(TlsFiles side) {
+    if (side.present() && Files.isDirectory(directory)) {
+      each(side, false);
+    }
+  }
+
+  private TlsFiles each(TlsFiles side, boolean starts) {
+    return new TlsFiles(
+        side.side(),
+        side.caCert().isEmpty()
+            ? ""
+            : file(side.caCert(), side.side() + "-ca.crt", PemFile::casForGo, starts),
+        file(side.cert(), side.side() + ".crt", PemFile::chainForGo, starts),
+        file(side.key(), side.side() + ".key", PemFile::keyForGo, starts));
+  }
+
+  private String file(String original, String name, Part part, boolean starts) {
+    Path copy = directory.resolve(name);
+    try {
+      if (!starts && !Files.exists(copy)) {
+        return original;
+      }
+      Path source = Path.of(original);
+      Optional<String> text = part.of(PemFile.read(source));
+      if (starts && text.isEmpty()) {
+        Files.deleteIfExists(copy);
+        return original;
+      }
+      // A running etcd goes on with its copy, even if the original no longer needs one.
+      String content = text.isPresent() ? text.get() : Files.readString(source, ISO_8859_1);
+      if (!Files.exists(copy) || !Files.readString(copy).equals(content)) {
+        DurableFile.replace(copy, content);
+      }
+      Files.setPosixFilePermissions(copy, Files.getPosixFilePermissions(source));
+      return copy.toString();
+    } catch (IOException | GeneralSecurityException e) {
+      // etcd may know better; otherwise its own message tells why it ends.
+      String instead = starts ? "etcd reads it itself" : "etcd continues with its copy";
+      LOGGER.warn("{}; {}", e.getMessage(), instead);
+      return original;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import sh.crit.e2d.internal.files.NodeFiles;
+
+/**
+ * Tells the other bundles for etcd which {@code etcd.flags} are in force, because these may not be
+ * the configured ones. It reads no disk, which could hang.
+ */
+public final class RunningFlags {
+  private static final Map<NodeFiles, List<String>> OF_NODE = new ConcurrentHashMap<>();
+
+  private RunningFlags() {}
+
+  /** Returns each as {@code --name=value}; empty if the node runs no etcd. */
+  public static Optional<List<String>> of(NodeFiles node) {
+    return Optional.ofNullable(OF_NODE.get(node));
+  }
+
+  public static void begin(NodeFiles node, List<String> flags) {
+    OF_NODE.put(node, flags);
+  }
+
+  public static void end(NodeFiles node) {
+    OF_NODE.remove(node);
+  }
+}

@@ -1,0 +1,53 @@
+package sh.crit.e2d.etcd.internal.binary;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.DurableFile;
+import sh.crit.e2d.internal.files.NodeFiles;
+
+/**
+ * The last {@code etcd.flags} that worked on this node. Their file outlasts the data. Its lines are
+ * {@code servedBy}, and one for each flag.
+ *
+ * @param servedBy the identity of the program that has served with them; empty if it is only known
+ *     that one was started with them
+ */
+public record WorkingFlags(String servedBy, List<String> flags) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(WorkingFlags.class);
+
+  /** Without the file, which builds before 1.0.0 did not write, those of the last start count. */
+  public static Optional<WorkingFlags> of(NodeFiles files) {
+    return read(files)
+        .or(() ->
+            LaunchRecord.last(files.etcdLaunch())
+                .map(last -> new WorkingFlags("", last.additionalFlags())));
+  }
+
+  private static Optional<WorkingFlags> read(NodeFiles files) {
+    try {
+      return Optional.of(Files.readAllLines(files.etcdFlags()))
+          .filter(lines -> !lines.isEmpty())
+          .map(lines -> new WorkingFlags(lines.get(0), lines.subList(1, lines.size())))
+          .filter(found -> found.flags.stream().allMatch(flag -> flag.matches("--[\\w-]+=.*")));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the file holds them now. No start depends on that. */
+  public boolean save(NodeFiles files) {
+    try {
+      if (!read(files).equals(Optional.of(this))) {
+        DurableFile.replace(files.etcdFlags(), servedBy + "\n" + String.join("\n", flags));
+      }
+      return true;
+    } catch (IOException e) {
+      LOGGER.debug("{} cannot be written", files.etcdFlags(), e);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package sh.crit.e2d.internal.measurements;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * Compares the data of this node's member with that of the other voters.
+ *
+ * <p><b>Lifecycle.</b> Optional: without it, nothing is compared. <b>Threading.</b> Any thread; all
+ * methods return at once, and so must listeners. <b>Errors.</b> None; what cannot be compared
+ * neither agrees nor differs. <b>Cancellation.</b> A comparison goes on when nobody waits for it.
+ */
+public interface DataComparison {
+  /**
+   * Asks for a comparison that begins after this call.
+   *
+   * @return the IDs of the members that have the same data as this one, including itself; empty
+   *     unless they are a majority of the voters
+   */
+  CompletableFuture<Set<Long>> compare();
+
+  /** Whether a majority of the voters has other data than this node's member, as last seen. */
+  boolean isContradicted();
+
+  /** Whether any voters have different data, with or without a majority, as last seen. */
+  boolean differs();
+
+  /** Adds a listener, which also learns of a contradiction that still stands. */
+  void addListener(Listener listener);
+
+  void removeListener(Listener listener);
+
+  /** A member whose data a majority of the voters contradicts, or was given up in a dispute. */
+  record Contradiction(long clusterId, long memberId, String name) {}
+
+  /** Learns of members that differ. */
+  interface Listener {
+    /**
+     * Takes a contradiction that this node has confirmed.
+     *
+     * @return completes when the member may be removed; that is awaited for some seconds
+     */
+    Future<?> confirmed(Contradiction contradiction);
+
+    /**
+     * Learns that another node reports a difference, which need not be true, or that one has ended.
+     */
+    void reported();
+  }
+}

@@ -1,2 +1,0 @@
-/** Measurements that tell an unhealthy member from a healthy one. */
-package sh.crit.e2d.internal.vitals;

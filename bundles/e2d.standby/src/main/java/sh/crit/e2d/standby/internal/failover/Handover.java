@@ -1,0 +1,130 @@
+package sh.crit.e2d.standby.internal.failover;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
+import sh.crit.e2d.standby.internal.follow.ChangeApplier;
+import sh.crit.e2d.standby.internal.follow.StandbyDuties;
+import sh.crit.e2d.standby.internal.follow.StandbyLag;
+import sh.crit.e2d.standby.internal.state.ClusterRole;
+import sh.crit.e2d.standby.internal.state.StandbyParts;
+import sh.crit.e2d.standby.internal.state.StandbySpace;
+
+/**
+ * What the order for a planned failover waits for: first for the standby to catch up while the
+ * primary takes writes, then for the last changes. The loops of the nodes do the work.
+ *
+ * <p>Once the primary has stopped, the standby has 20 seconds to apply the last changes, or up to a
+ * minute if they keep arriving. Both limits are extended by twice the primary's deltaInterval. If
+ * the standby misses the limit, the primary accepts writes again.
+ */
+record Handover(StandbyParts parts, StandbyLag lag, ClusterRole role) {
+
+  /**
+   * The standby goes on catching up afterwards. Only the order ends, so that the primary does not
+   * stop hours later, when nobody is there to move its clients.
+   */
+  static final Duration CATCH_UP = Duration.ofMinutes(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+  private static final String NOT_APPLIED = "this standby is not applying changes: ";
+  private static final Duration UNRESPONSIVE = Duration.ofSeconds(10);
+  private static final Duration DECIDED = Duration.ofMinutes(2);
+  private static final long LOOK_MILLIS = 50;
+  private static final int LOOKS_PER_READ = 10;
+
+  /** Returns when so few changes are left that the primary may stop for them. */
+  void catchUp() throws E2dException {
+    long begun = parts.node().nanos();
+    while (!lag.isNear()) {
+      if (lag.isStuck() || parts.node().isOver(begun, CATCH_UP)) {
+        throw StandbyParts.refused(
+            "this standby is %s behind, because %s; run e2d takeover again when e2d status shows a lag of a few seconds"
+                .formatted(lag.behind(), hindrance()));
+      }
+      parts.node().pause(LOOK_MILLIS * LOOKS_PER_READ);
+      lag.observe(parts.state(), role, Optional.empty());
+      lag.hear(parts.store().heartbeat(role.source(), role.history().clusterId()));
+      if (lag.watch().silence().compareTo(UNRESPONSIVE) > 0) {
+        throw StandbyParts.refused(
+            "the primary no longer sends heartbeats, and "
+                + hindrance()
+                + "; run e2d takeover again for a new plan");
+      }
+    }
+  }
+
+  /** Returns when the nodes have decided on a request, unless they have withdrawn it. */
+  void await(long id) throws E2dException {
+    long begun = parts.node().nanos();
+    Duration timeout = lag.watch().last().timeout(DECIDED);
+    boolean stopped = false;
+    for (int look = 1;
+        !parts.node().isOver(begun, timeout) && parts.memory().get().standby();
+        look++) {
+      parts.node().pause(LOOK_MILLIS);
+      stopped |= lag.watch().last().fence() == id;
+      if (look % LOOKS_PER_READ == 0 && isWithdrawn(id)) {
+        String unresponsive =
+            "the primary did not hand over; if it is down, run e2d takeover again for a new plan";
+        throw new E2dException(
+            ErrorCode.FAILED,
+            "standby.takeover",
+            role.source(),
+            "the failover is cancelled, and this cluster is still a standby, because "
+                + (stopped ? hindrance() : ownFault().or(this::blocked).orElse(unresponsive)));
+      }
+    }
+  }
+
+  private boolean isWithdrawn(long id) {
+    try {
+      return parts.store().read(role.source()).record().withdrawn().contains(id);
+    } catch (E2dException e) {
+      LOG.debug("the record cannot be read now", e);
+      return false;
+    }
+  }
+
+  /** Which side keeps the changes of a living primary from arriving. */
+  String hindrance() {
+    return ownFault().orElseGet(this::whereTheChangesAre);
+  }
+
+  private Optional<String> ownFault() {
+    try {
+      Optional<ClusterRole> current = ClusterRole.of(parts.state());
+      Optional<String> diverged =
+          current.map(ClusterRole::divergence).map(ClusterRole.Divergence::what);
+      boolean users =
+          current.filter(now -> now.users().outdated() && !now.users().accepted()).isPresent();
+      return StandbySpace.obstacle(parts.node().status())
+          .or(() -> diverged.map(why -> NOT_APPLIED + why))
+          .or(() -> Optional.of(StandbyDuties.USERS_CHANGED).filter(any -> users));
+    } catch (E2dException e) {
+      return Optional.of("this standby's etcd fails: " + e.getMessage());
+    }
+  }
+
+  private Optional<String> blocked() {
+    return lag.blocked().map(why -> NOT_APPLIED + why);
+  }
+
+  private String whereTheChangesAre() {
+    try {
+      State state = parts.state();
+      long position = state.position().revision();
+      boolean stored = new ChangeApplier(parts, role).next(state, role, true).isPresent();
+      return stored || position >= lag.watch().last().revision()
+          ? blocked().orElse("this standby has not applied the primary's changes in time")
+          : "the primary has not stored its changes after revision %d; see e2d status there"
+              .formatted(position);
+    } catch (E2dException e) {
+      return "the changes cannot be read from the primary's store: " + e.getMessage();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** How a standby becomes the primary. */
+package sh.crit.e2d.standby.internal.failover;

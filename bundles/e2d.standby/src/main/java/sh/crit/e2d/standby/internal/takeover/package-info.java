@@ -1,2 +1,0 @@
-/** How a standby becomes the primary. */
-package sh.crit.e2d.standby.internal.takeover;
