@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.api</artifactId>
   <name>e2d.api</name>
-  <description>The immutable model, the error codes and the services that bundles share</description>
+  <description>The errors, values and services that plugins use</description>
 
   <properties>
     <e2d.internal>false</e2d.internal>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.crypto</artifactId>
   <name>e2d.crypto</name>
-  <description>Keys derived from the cluster's certificate authority</description>
+  <description>Certificates, and the keys that are derived from the cluster's CA</description>
 
   <properties>
     <e2d.test.forks>2</e2d.test.forks>

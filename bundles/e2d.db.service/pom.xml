@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.db.service</artifactId>
   <name>e2d.db.service</name>
-  <description>e2db as a service and as commands of the appliance; carries the library and what that needs</description>
+  <description>e2db as an OSGi service and as commands; embeds the library and its dependencies</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.db</artifactId></dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.etcd</artifactId>
   <name>e2d.etcd</name>
-  <description>Chooses the etcd program, its flags and its TLS files for the other bundles e2d.etcd.*</description>
+  <description>Selects etcd's binary, flags and TLS files for the other bundles e2d.etcd.*</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.etcd.data</artifactId></dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.keyspace</artifactId>
   <name>e2d.keyspace</name>
-  <description>Tells what fills the database and what changed in it, and brings deleted keys back</description>
+  <description>Reports what fills the database and what has changed in it, and restores deleted keys</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.plugins</artifactId>
   <name>e2d.plugins</name>
-  <description>Looks at plugins/ and installs, updates and removes what lies there</description>
+  <description>Installs, updates and removes the jars in plugins/</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.report</artifactId>
   <name>e2d.report</name>
-  <description>Collects the logs and the state of all nodes, without secrets, for somebody who helps</description>
+  <description>Collects the logs and the state of all nodes for a support report, without secrets</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>

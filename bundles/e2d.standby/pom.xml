@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.standby</artifactId>
   <name>e2d.standby</name>
-  <description>Standby clusters: follows a primary, takes over, and fences the former primary</description>
+  <description>Standby clusters: replication, failover and fencing</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>

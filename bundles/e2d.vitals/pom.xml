@@ -10,7 +10,7 @@
   </parent>
   <artifactId>e2d.vitals</artifactId>
   <name>e2d.vitals</name>
-  <description>Measures disk, processor, memory, links and the progress of etcd</description>
+  <description>Measures disk, CPU, memory, network links and the progress of etcd</description>
 
   <dependencies>
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId></dependency>
