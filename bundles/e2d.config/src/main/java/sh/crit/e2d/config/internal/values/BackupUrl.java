@@ -157,8 +157,8 @@ final class BackupUrl {
     String scheme = colon < 0 ? "" : text.substring(0, colon);
     String rest = colon < 0 ? text : text.substring(colon + 3);
     int slash = rest.indexOf('/');
-    String ca = slash < 0 ? rest : rest.substring(0, slash);
-    if (ca.indexOf('@') >= 0) {
+    String authority = slash < 0 ? rest : rest.substring(0, slash);
+    if (authority.indexOf('@') >= 0) {
       // Does not repeat the value, because it contains a password.
       values.refuse(
           key,
@@ -173,9 +173,9 @@ final class BackupUrl {
       values.refuse(key, url, "is not a URL; " + RIGHT);
     } else if (!text.chars().allMatch(c -> c > ' ' && c != 127)) {
       values.refuse(key, url, "has a space in it; write %20 for a space");
-    } else if (scheme.equals("file") && !ca.isEmpty()) {
+    } else if (scheme.equals("file") && !authority.isEmpty()) {
       values.refuse(key, url, "is not an absolute path; write file:/// and the path");
-    } else if (!scheme.equals("file") && ca.isEmpty()) {
+    } else if (!scheme.equals("file") && authority.isEmpty()) {
       values.refuse(key, url, "has no bucket or host; write it after " + scheme + "://");
     } else if (scheme.equals("file") && rest.length() < 2) {
       values.refuse(key, url, "has no file name; write file:///path");
@@ -186,11 +186,11 @@ final class BackupUrl {
           "ends in a name that backups cannot have; use letters, digits, '.', '_' and '-', and no"
               + " '.' first");
     } else {
-      spelt(url, scheme, ca);
+      spelt(url, scheme, authority);
     }
   }
 
-  private void spelt(Scalar url, String scheme, String ca) {
+  private void spelt(Scalar url, String scheme, String authority) {
     String text = url.text();
     if (isMisspelt(OF_GOOGLE, text, scheme)) {
       values.refuse(
@@ -203,7 +203,7 @@ final class BackupUrl {
           url,
           "is not a supported Blob Storage URL; write https://ACCOUNT.blob.core.windows.net/container/path");
     } else {
-      served(url, scheme, ca);
+      served(url, scheme, authority);
     }
   }
 
@@ -228,14 +228,14 @@ final class BackupUrl {
     }
   }
 
-  private void served(Scalar url, String scheme, String ca) {
+  private void served(Scalar url, String scheme, String authority) {
     boolean https = scheme.equals("https");
-    boolean spaces = ca.toLowerCase(Locale.ROOT).endsWith(SPACES);
-    boolean named = ca.length() > SPACES.length();
+    boolean spaces = authority.toLowerCase(Locale.ROOT).endsWith(SPACES);
+    boolean named = authority.length() > SPACES.length();
     if ((KNOWN.contains(scheme) && !https) || (https && spaces && named)) {
       return;
     }
-    if ((https && provided.storageSchemes().test("https://" + ca))
+    if ((https && provided.storageSchemes().test("https://" + authority))
         || provided.storageSchemes().test(scheme)) {
       return;
     }

@@ -57,7 +57,7 @@ class RollingRestartTest {
             NodeService.class.getClassLoader(),
             new Class<?>[] {NodeService.class},
             (proxy, method, arguments) -> {
-              assertEquals("order", method.getName());
+              assertEquals("operation", method.getName());
               assertEquals(Operation.Kind.RESTART, ((Operation) arguments[0]).kind());
               restarted.add("n1");
               return new OperationView("restart", true, "", List.of("done here"));

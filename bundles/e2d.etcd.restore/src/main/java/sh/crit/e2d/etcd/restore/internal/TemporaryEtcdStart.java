@@ -3,11 +3,9 @@ package sh.crit.e2d.etcd.restore.internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -22,7 +20,6 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Pace;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 
 /** Creates a temporary etcd that serves a database. */
 final class TemporaryEtcdStart {
@@ -67,19 +64,14 @@ final class TemporaryEtcdStart {
     TemporaryFiles files = temporary.files();
     String peerUrl = "https://127.0.0.1:" + TemporaryEtcdProcess.freePort();
     restorer.restore(
-        new Order(
+        Order.keepingLeases(
             database,
             hashed,
             files.data(),
             TemporaryEtcdProcess.NAME,
             List.of(new Ballot.InitialMember(TemporaryEtcdProcess.NAME, peerUrl)),
             token(),
-            0,
-            Duration.ZERO,
-            0,
-            KnownLeases.NONE,
-            0,
-            Optional.empty()));
+            0));
     PemFiles pem = OwnEtcds.files(files.workDir());
     List<String> command = command(binary, pace, files.workDir());
     long size = Files.size(database);
@@ -119,19 +111,8 @@ final class TemporaryEtcdStart {
     List<Ballot.InitialMember> voters =
         List.of(new Ballot.InitialMember(TemporaryEtcdProcess.NAME, peerUrl), ABSENT);
     restorer.restore(
-        new Order(
-            database,
-            false,
-            files.data(),
-            TemporaryEtcdProcess.NAME,
-            voters,
-            token(),
-            0,
-            Duration.ZERO,
-            0,
-            KnownLeases.NONE,
-            0,
-            Optional.empty()));
+        Order.keepingLeases(
+            database, false, files.data(), TemporaryEtcdProcess.NAME, voters, token(), 0));
     long last;
     try {
       last = backlog.appendTo(files.data().resolve("member"));

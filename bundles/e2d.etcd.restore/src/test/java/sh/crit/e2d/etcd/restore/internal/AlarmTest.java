@@ -5,14 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 
 /** The backup of a full database is restored into one that accepts writes. */
@@ -67,20 +64,7 @@ class AlarmTest {
     Path prepared = dataDir.resolve("e2d/restore");
     List<Ballot.InitialMember> alone = List.of(new Ballot.InitialMember("a", member.peerUrl));
     try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
-      restorer.restore(
-          new Order(
-              snapshot,
-              true,
-              prepared,
-              "a",
-              alone,
-              "fresh",
-              0,
-              Duration.ZERO,
-              0,
-              KnownLeases.NONE,
-              0,
-              Optional.empty()));
+      restorer.restore(Order.keepingLeases(snapshot, true, prepared, "a", alone, "fresh", 0));
       restorer.adopt(prepared);
     }
     try {

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +23,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.testkit.disk.TinyDisk;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -139,19 +137,14 @@ class RefusedRestoreTest {
   @Test
   void namesMistakes() throws Exception {
     Order stranger =
-        new Order(
+        Order.keepingLeases(
             snapshot,
             true,
             into(),
             "b",
             List.of(new Ballot.InitialMember("a", "http://127.0.0.1:2380")),
             "token",
-            0,
-            Duration.ZERO,
-            0,
-            KnownLeases.NONE,
-            0,
-            Optional.empty());
+            0);
     assertRefused(ErrorCode.BAD_USAGE, restorer(), stranger);
     Path none = dir.resolve("none.db");
     assertRefused(ErrorCode.STORAGE_UNUSABLE, restorer(), RestoreBench.order(none, into()));

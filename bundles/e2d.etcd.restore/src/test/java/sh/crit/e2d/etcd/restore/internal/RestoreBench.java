@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import sh.crit.e2d.common.process.SearchPath;
 import sh.crit.e2d.etcd.internal.binary.BinaryLocator;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore.Order;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
@@ -58,19 +56,14 @@ final class RestoreBench {
 
   /** Returns an operation for one member that is never started. */
   static Order order(Path database, boolean hashed, Path into) {
-    return new Order(
+    return Order.keepingLeases(
         database,
         hashed,
         into,
         "a",
         List.of(new Ballot.InitialMember("a", "http://127.0.0.1:2380")),
         "token",
-        0,
-        Duration.ZERO,
-        0,
-        KnownLeases.NONE,
-        0,
-        Optional.empty());
+        0);
   }
 
   static Order order(Path database, Path into) {

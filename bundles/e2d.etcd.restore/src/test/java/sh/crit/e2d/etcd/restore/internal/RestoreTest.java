@@ -71,19 +71,8 @@ class RestoreTest {
       Path prepared = dataDir.resolve("e2d/restore/prepared");
       try (EtcdRestorer restorer = RestoreBench.restorer(dataDir)) {
         restorer.restore(
-            new Order(
-                snapshot,
-                true,
-                prepared,
-                member.name,
-                initialMembers,
-                "fresh",
-                bump,
-                Duration.ZERO,
-                0,
-                KnownLeases.NONE,
-                0,
-                Optional.empty()));
+            Order.keepingLeases(
+                snapshot, true, prepared, member.name, initialMembers, "fresh", bump));
         restorer.adopt(prepared);
       }
       assertEquals(List.of(), RestoreBench.names(prepared.getParent()));

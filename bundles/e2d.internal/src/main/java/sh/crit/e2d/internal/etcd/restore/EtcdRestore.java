@@ -143,6 +143,30 @@ public interface EtcdRestore {
       KnownLeases leases,
       long index,
       Optional<Bytes> login) {
+    /** Returns a request that leaves all leases and users as they are. */
+    public static Order keepingLeases(
+        Path database,
+        boolean hashed,
+        Path into,
+        String name,
+        List<Ballot.InitialMember> initialMembers,
+        String token,
+        long bumpRevision) {
+      return new Order(
+          database,
+          hashed,
+          into,
+          name,
+          initialMembers,
+          token,
+          bumpRevision,
+          Duration.ZERO,
+          0,
+          KnownLeases.NONE,
+          0,
+          Optional.empty());
+    }
+
     public Order {
       initialMembers = List.copyOf(initialMembers);
       Objects.requireNonNull(age, "age");

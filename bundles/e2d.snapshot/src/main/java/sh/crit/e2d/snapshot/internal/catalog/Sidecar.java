@@ -128,6 +128,7 @@ record Sidecar(Store store, BackupObjectNames names) {
   private String document(Entry entry) {
     Origin from = entry.origin();
     Report report = entry.report();
+    Optional<Entry.RestoreTest> tested = entry.testRestored();
     return Gsons.PRETTY.toJson(
         new Document(
             SCHEMA,
@@ -158,12 +159,8 @@ record Sidecar(Store store, BackupObjectNames names) {
             entry.proof().map(Sidecar::proof).orElse(null),
             entry.verified().map(Instant::toString).orElse(""),
             entry.problem(),
-            entry
-                .testRestored()
-                .filter(Entry.RestoreTest::passed)
-                .map(Sidecar::testRestore)
-                .orElse(null),
-            entry.testRestored().filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
+            tested.filter(Entry.RestoreTest::passed).map(Sidecar::testRestore).orElse(null),
+            tested.filter(test -> !test.passed()).map(Sidecar::failed).orElse(null),
             entry.agreement().equals(Entry.Agreement.NONE) ? null : agreement(entry.agreement()),
             lastGood(entry).orElse(null)));
   }

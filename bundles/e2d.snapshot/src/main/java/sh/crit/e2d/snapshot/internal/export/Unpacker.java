@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -23,7 +22,6 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
 import sh.crit.e2d.internal.snapshot.RestoreView;
@@ -169,19 +167,8 @@ public final class Unpacker {
       progress.begin(Phase.CREATING, 0);
       // The hash was checked while the file was written.
       restore.restore(
-          new EtcdRestore.Order(
-              database,
-              false,
-              target,
-              ALONE.name(),
-              List.of(ALONE),
-              "unpacked-" + unique,
-              0,
-              Duration.ZERO,
-              0,
-              KnownLeases.NONE,
-              0,
-              Optional.empty()));
+          EtcdRestore.Order.keepingLeases(
+              database, false, target, ALONE.name(), List.of(ALONE), "unpacked-" + unique, 0));
       BackupView backup = Views.withProblem(Views.of(catalog.store(), base.read(report)), warning);
       return point.replays() ? Views.upTo(point.revision(), backup) : backup;
     } catch (E2dException e) {

@@ -24,7 +24,6 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups.Offer;
@@ -181,19 +180,14 @@ final class RemainsBench implements AutoCloseable {
     boolean hashed = node(member("reader")).offers().fetch(offer().id(), file).hashed();
     restorer(member("reader"))
         .restore(
-            new EtcdRestore.Order(
+            EtcdRestore.Order.keepingLeases(
                 file,
                 hashed,
                 etcd.dataDir,
                 etcd.name,
                 List.of(new Ballot.InitialMember(etcd.name, etcd.peerUrl)),
                 etcd.name,
-                0,
-                Duration.ZERO,
-                0,
-                KnownLeases.NONE,
-                0,
-                Optional.empty()));
+                0));
     return etcd.foundAlone().awaitServing();
   }
 

@@ -35,7 +35,6 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.etcd.restore.MemberRemains;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -321,19 +320,14 @@ class RemainsTest {
     bench
         .restorer(previous)
         .restore(
-            new EtcdRestore.Order(
+            EtcdRestore.Order.keepingLeases(
                 database,
                 false,
                 initialMember.dataDir,
                 initialMember.name,
                 initialMembers,
                 "new",
-                0,
-                Duration.ZERO,
-                0,
-                KnownLeases.NONE,
-                0,
-                Optional.empty()));
+                0));
     initialMember.foundAlone();
     await()
         .atMost(PATIENCE)

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots.TestRestore;
@@ -177,19 +176,14 @@ class RealBackupTest {
         assertEquals(Files.size(database), fetched.bytes());
         assertEquals(form.family() == BackupFormat.Family.OWN, fetched.hashed());
         parts.restore(
-            new EtcdRestore.Order(
+            EtcdRestore.Order.keepingLeases(
                 database,
                 fetched.hashed(),
                 dir.resolve(name + "-data"),
                 "m1",
                 List.of(new Ballot.InitialMember("m1", "http://127.0.0.1:1")),
                 name,
-                0,
-                Duration.ZERO,
-                0,
-                KnownLeases.NONE,
-                0,
-                Optional.empty()));
+                0));
         assertTrue(Files.exists(dir.resolve(name + "-data/member/snap/db")));
       }
     }

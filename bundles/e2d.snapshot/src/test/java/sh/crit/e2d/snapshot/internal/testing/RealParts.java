@@ -11,7 +11,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdClusterStub;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdContentStub;
 import sh.crit.e2d.snapshot.internal.stubs.EtcdRestoreStub;
@@ -82,20 +81,7 @@ public final class RealParts implements EtcdContentStub, EtcdClusterStub, EtcdRe
 
   @Override
   public TemporaryEtcd temporary(Path database, boolean hashed, Path workDir) throws E2dException {
-    restore(
-        new Order(
-            database,
-            hashed,
-            workDir,
-            "default",
-            ALONE,
-            "scratch",
-            0,
-            Duration.ZERO,
-            0,
-            KnownLeases.NONE,
-            0,
-            Optional.empty()));
+    restore(Order.keepingLeases(database, hashed, workDir, "default", ALONE, "scratch", 0));
     try {
       temporary = new CtlEtcd(workDir, dir, false);
     } catch (IOException e) {

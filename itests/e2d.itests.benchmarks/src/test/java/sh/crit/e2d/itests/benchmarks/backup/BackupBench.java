@@ -34,7 +34,6 @@ import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
-import sh.crit.e2d.internal.etcd.restore.KnownLeases;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
@@ -190,19 +189,7 @@ final class BackupBench {
     try (EtcdRestorer restorer =
         new EtcdRestorer(properties(BundleContext.class), properties(EtcdConfig.class))) {
       restorer.restore(
-          new EtcdRestore.Order(
-              database,
-              false,
-              data,
-              "default",
-              alone,
-              "bench",
-              0,
-              Duration.ZERO,
-              0,
-              KnownLeases.NONE,
-              0,
-              Optional.empty()));
+          EtcdRestore.Order.keepingLeases(database, false, data, "default", alone, "bench", 0));
     }
   }
 

@@ -84,7 +84,7 @@ public final class EtcdHost {
   /** Creates data from a backup, as one of these initial members. */
   public void restore(
       List<Ballot.InitialMember> initialMembers, String token, String name, long version) {
-    List<ListedMember> listedMembers = Bootstrap.listedMembers(initialMembers, token);
+    List<ListedMember> listedMembers = EtcdStartup.listedMembers(initialMembers, token);
     long own =
         listedMembers.stream()
             .filter(s -> s.peerUrl().equals(peerUrl()))
@@ -93,7 +93,7 @@ public final class EtcdHost {
             .id();
     MemberData data =
         new MemberData(
-            Bootstrap.clusterId(listedMembers), own, name, RaftMembership.of(listedMembers));
+            EtcdStartup.clusterId(listedMembers), own, name, RaftMembership.of(listedMembers));
     data.fillFromBackup();
     data.version(version);
     disk.write(data);

@@ -57,7 +57,7 @@ public final class EtcdServer implements Raft.Outside {
       world.after(TICK, this::boot);
       return;
     }
-    Optional<MemberData> begun = new Bootstrap(net, host, this, launch).begin();
+    Optional<MemberData> begun = new EtcdStartup(net, host, this, launch).begin();
     if (begun.isEmpty() || stopped) {
       return;
     }

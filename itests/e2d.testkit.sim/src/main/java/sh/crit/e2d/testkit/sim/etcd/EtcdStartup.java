@@ -7,13 +7,13 @@ import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 
 /** The first steps of etcd: it uses existing data, creates new data, or refuses to start. */
-final class Bootstrap {
+final class EtcdStartup {
   private final EtcdNet net;
   private final EtcdHost host;
   private final EtcdServer server;
   private final EtcdLaunch launch;
 
-  Bootstrap(EtcdNet net, EtcdHost host, EtcdServer server, EtcdLaunch launch) {
+  EtcdStartup(EtcdNet net, EtcdHost host, EtcdServer server, EtcdLaunch launch) {
     this.net = net;
     this.host = host;
     this.server = server;
@@ -57,7 +57,7 @@ final class Bootstrap {
     if (own.isEmpty()) {
       return refuse(EtcdExit.Reason.BAD_FLAGS, "couldn't find local name in the initial cluster");
     }
-    if (remote().flatMap(m -> m.listed(own.get().id())).filter(Bootstrap::ran).isPresent()) {
+    if (remote().flatMap(m -> m.listed(own.get().id())).filter(EtcdStartup::ran).isPresent()) {
       return refuse(EtcdExit.Reason.ALREADY_BOOTSTRAPPED, "member has already been bootstrapped");
     }
     return create(
